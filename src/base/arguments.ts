@@ -158,3 +158,19 @@ export function describeArgument(value: unknown): string {
 
 export const isThenable = (value: unknown): value is PromiseLike<unknown> =>
   typeof Object(value).then === 'function'
+
+/**
+ * Rejects a promise as the result of a user's function that must be synchronous.
+ * @param describe Names the function, and says how to fix it.
+ * @throws {SimError} EXTENSION_FAILED.
+ */
+export function rejectPromise(
+  result: unknown,
+  describe: () => { readonly subject: string; readonly hint: string },
+): void {
+  if (!isThenable(result)) return
+  // An unhandled rejection would hide the error below.
+  result.then(undefined, () => undefined)
+  const { subject, hint } = describe()
+  throwIssue({ code: 'EXTENSION_FAILED', message: `${subject} returned a promise.`, hint })
+}

@@ -1,4 +1,4 @@
-import { isThenable } from '../base/arguments.ts'
+import { rejectPromise } from '../base/arguments.ts'
 import { throwIssue } from '../base/errors.ts'
 import { findClosestName } from '../base/text/suggest.ts'
 import { type DiscoveryRules, REAL_DISCOVERY_RULES } from '../etcd/discovery/bug-hooks.ts'
@@ -145,14 +145,11 @@ export function wrapHooks(
 export const requireSynchronousHooks = (bug: InjectedBug): InjectedBug =>
   wrapHooks(bug, (faulty, _correct, name) => (...args) => {
     const decision = faulty(...args)
-    if (!isThenable(decision)) return decision
-    // An unhandled rejection would hide the error below.
-    decision.then(undefined, () => undefined)
-    return throwIssue({
-      code: 'EXTENSION_FAILED',
-      message: `The hook "${name}" of the bug "${bug.name}" returned a promise.`,
+    rejectPromise(decision, () => ({
+      subject: `The hook "${name}" of the bug "${bug.name}"`,
       hint: 'Make the hook synchronous.',
-    })
+    }))
+    return decision
   })
 
 /** Returns true if a bug gives another value to a hook that is not a function, or sets a limit. */

@@ -1,4 +1,4 @@
-import { describeArgument, isThenable } from '../../base/arguments.ts'
+import { describeArgument, rejectPromise } from '../../base/arguments.ts'
 import { throwIssue } from '../../base/errors.ts'
 import type { Micros, SimTime } from '../../base/time.ts'
 import type { ApiEvent, DatabaseRestored } from '../../etcd/server/api-event.ts'
@@ -221,7 +221,7 @@ export function toGroup<S>(
 
 /** @throws {SimError} EXTENSION_FAILED for a state that `onEvent` could not change. */
 function requireState<S>(invariant: string, method: string, state: S): S {
-  rejectPromise(invariant, method, state)
+  rejectPromise(state, () => describeMethod(invariant, method))
   if (['object', 'function', 'undefined'].includes(typeof state)) return state
   const value = describeArgument(state)
   return throwIssue({
@@ -231,16 +231,10 @@ function requireState<S>(invariant: string, method: string, state: S): S {
   })
 }
 
-function rejectPromise(invariant: string, method: string, result: unknown): void {
-  if (!isThenable(result)) return
-  // An unhandled rejection would hide the error below.
-  result.then(undefined, () => undefined)
-  throwIssue({
-    code: 'EXTENSION_FAILED',
-    message: `"${method}" of the invariant "${invariant}" returned a promise.`,
-    hint: 'An invariant cannot be async. Remove "async", and make requests in the body of a test.',
-  })
-}
+const describeMethod = (invariant: string, method: string) => ({
+  subject: `"${method}" of the invariant "${invariant}"`,
+  hint: 'An invariant cannot be async. Remove "async", and make requests in the body of a test.',
+})
 
 /**
  * Converts a result of `onEvent` other than undefined. A custom invariant in JavaScript can return
@@ -252,7 +246,7 @@ function toViolation(
   { t: at, seq, event }: TraceRecord<DomainEvent>,
 ): Violation | undefined {
   if (result === true || result === null) return undefined
-  rejectPromise(invariant, 'onEvent', result)
+  rejectPromise(result, () => describeMethod(invariant, 'onEvent'))
   const message =
     typeof result === 'string'
       ? result
