@@ -28,7 +28,7 @@ interface ParseState {
   readonly anchors: Map<string, ParsedNode>
   /** The ancestors of the current node, for detecting circular aliases. */
   readonly open: Set<ParsedNode>
-  readonly issues: Issue[]
+  issues: Issue[]
   nodeCount: number
 }
 
@@ -47,6 +47,9 @@ export function readYaml(source: SourceText, maxLength: number): YamlResult {
     nodeCount: 0,
   }
   const root = readNode(state, document.contents, 0)
+  // After a syntax error, such as a missing bracket, a key may only seem to follow a comma.
+  if (document.errors.length > 0)
+    state.issues = state.issues.filter(({ code }) => code !== 'YAML_COMMA')
   for (const error of document.errors) state.issues.push(yamlErrorToIssue(source, error))
   for (const warning of document.warnings) state.issues.push(yamlErrorToIssue(source, warning))
   return { document: root, issues: dropFollowOnErrors(state.issues) }
@@ -159,9 +162,15 @@ function readEntries(
   depth: number,
 ): YamlEntry[] {
   const entries = new Map<string, YamlEntry>()
-  for (const pair of pairs) {
+  for (const [index, pair] of pairs.entries()) {
     const keyNode = pair.key as ParsedNode | null
     const keyAt = spanOf(state.source, keyNode?.range?.[0] ?? 0, keyNode?.range?.[1] ?? 0)
+    const before = pairs[index - 1]?.value
+    // Only a key without a colon has no node for its value.
+    if (pair.value === null && isScalar(keyNode) && isScalar(before) && before.type === 'PLAIN')
+      state.issues.push(
+        commaInValue(state.source, before as Scalar.Parsed, keyNode as Scalar.Parsed),
+      )
     const value = readNode(state, pair.value as ParsedNode | null, depth)
     const key = isScalar(keyNode) ? (keyNode.source ?? String(keyNode.value)) : undefined
     const first = key === undefined ? undefined : entries.get(key)
@@ -237,6 +246,16 @@ function invalidKey(source: SourceText, keyAt: YamlSpan): Issue {
     code: 'YAML_SYNTAX',
     message: 'A key is missing, or it is a list or a map.',
     hint: 'Write a name before the colon, for example "seed: 1".',
+  })
+}
+
+/** In `{ text: one, two }`, YAML reads `two` as a key without a value. */
+function commaInValue(source: SourceText, value: Scalar.Parsed, rest: Scalar.Parsed): Issue {
+  const key = quoteShort(rest.source)
+  return issueAtOffset(source, rest.range[0], {
+    code: 'YAML_COMMA',
+    message: `Inside { }, a comma ends the value ${quoteShort(value.source)}, so ${key} is a key without a value.`,
+    hint: `If the comma is part of the value, put the whole value in quotes. Otherwise, add a colon and a value after ${key}.`,
   })
 }
 

@@ -21,8 +21,8 @@ export type YamlPath = readonly (string | number)[]
  * Parses one YAML 1.2 document into a tree with source locations. Never throws.
  *
  * Issue codes: TEXT_TOO_LARGE, TEXT_BINARY, TEXT_EMPTY, YAML_TAB, YAML_INDENTATION,
- * YAML_DUPLICATE_KEY, YAML_ALIAS, YAML_TAG, YAML_TOO_DEEP, YAML_TOO_MANY, YAML_MANY_DOCUMENTS,
- * YAML_SYNTAX. Empty, oversized or binary input yields a null document and one issue.
+ * YAML_DUPLICATE_KEY, YAML_COMMA, YAML_ALIAS, YAML_TAG, YAML_TOO_DEEP, YAML_TOO_MANY,
+ * YAML_MANY_DOCUMENTS, YAML_SYNTAX. Empty, oversized or binary input yields a null document and one issue.
  */
 export function parseYaml(source: SourceText): YamlResult {
   return readYaml(source, MAX_TEXT_LENGTH)
