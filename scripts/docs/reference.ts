@@ -88,7 +88,7 @@ function scenarioPage(): string {
   return page(
     'Scenario files',
     'The keys of a [scenario](../guide/scenarios.md). [Steps](steps.md) and [assertions](assertions.md) have pages of their own.',
-    'A duration has a unit: `us`, `ms`, `s`, `m`, `h` or `d`, as in `1m30s`. A time is the duration since the start of the run. A duration range is written `1ms..5ms`. `dist/scenario.schema.json` in the package is the JSON Schema, for completion in an editor.',
+    'A duration has a unit: `us`, `ms`, `s`, `m`, `h` or `d`, as in `1m30s`. A time is the duration since the start of the run. A duration range is written `1ms..5ms`, or as one duration. `dist/scenario.schema.json` in the package is the JSON Schema, for completion in an editor.',
     fieldTable(fieldsOf(SCHEMA), [...sections, 'steps', 'expect', 'properties']),
     ...sections.flatMap((name) => [
       `## ${code(name)}`,
@@ -354,7 +354,7 @@ function cliPage(): string {
   const optionTable = createSectionTables(['Argument or option', 'Description'])
   return page(
     'Command line',
-    'Write `npx etcdsim` in a project that has [installed](../install.md) the package, and `npm start --` in a checkout. Without a command, etcdsim replays the three-machine timeline. `FILE` is a path or the name of a built-in scenario.',
+    "Write `npx etcdsim` in a project that has [installed](../install.md) the package, `yarn etcdsim` under Yarn's Plug'n'Play, and `npm start --` in a checkout. An option takes one value and may be given once, unless it is marked as repeatable or with `...`. Without a command, etcdsim replays the three-machine timeline. `FILE` is a path or the name of a built-in scenario.",
     table(
       ['Exit code', 'Meaning'],
       [

@@ -5,6 +5,7 @@ import { code, escapeText, type Row, table } from './markdown.ts'
 /** The keywords that the scenario schema uses. */
 export interface SchemaNode {
   readonly type?: string
+  readonly title?: string
   readonly description?: string
   readonly enum?: readonly unknown[]
   readonly const?: unknown
@@ -29,7 +30,13 @@ export function fieldsOf({ anyOf = [], items, properties = {}, required }: Schem
   const own = Object.entries(properties)
     .filter(([name]) => name !== '<<')
     .map(([name, schema]) => ({ name, schema, isRequired: required?.includes(name) ?? false }))
-  const all = [...own, ...anyOf.flatMap(fieldsOf), ...(items === undefined ? [] : fieldsOf(items))]
+  const maps = anyOf.map(fieldsOf).filter((fields) => fields.length > 0)
+  // A key is required only if every alternative requires it.
+  const alternatives = maps.flat().map((field) => ({
+    ...field,
+    isRequired: maps.every((map) => map.some((one) => one.name === field.name && one.isRequired)),
+  }))
+  const all = [...own, ...alternatives, ...(items === undefined ? [] : fieldsOf(items))]
   return [...new Map(all.map((field) => [field.name, field])).values()]
 }
 
@@ -48,28 +55,34 @@ export function describeField({ name, schema }: Field): string {
   return escapeText(schema.description)
 }
 
-export const formatType = (schema: SchemaNode): string => typesOf(schema).join(' or ')
+export const formatType = (schema: SchemaNode): string => typesOf(schema, '').join(' or ')
 
-function typesOf(schema: SchemaNode): readonly string[] {
-  const { type, pattern = '', anyOf, items } = schema
+/** @param plural The ending of a noun: `s` for the items of a list. */
+function typesOf(schema: SchemaNode, plural: '' | 's'): readonly string[] {
+  const { type, title, anyOf, items } = schema
+  if (title !== undefined) return [title + plural]
   if (schema.enum !== undefined) {
-    return schema.enum.length > MAX_CHOICES ? ['name'] : [schema.enum.map(literal).join(', ')]
+    return [
+      schema.enum.length > MAX_CHOICES ? `name${plural}` : schema.enum.map(literal).join(', '),
+    ]
   }
   if (schema.const !== undefined) return [literal(schema.const)]
-  if (pattern.includes('ms|s')) return [pattern.includes('never') ? 'duration' : 'duration range']
   if (anyOf !== undefined) {
-    const types = new Set(anyOf.flatMap(typesOf))
+    const types = new Set(anyOf.flatMap((one) => typesOf(one, plural)))
     // A number is converted where a string is expected.
-    if (types.has('string')) for (const name of ['integer', 'number']) types.delete(name)
+    if (types.has(`string${plural}`))
+      for (const name of ['integer', 'number']) types.delete(name + plural)
     return [...types]
   }
-  if (type === 'array') return [items === undefined ? 'list' : `list of ${pluralOf(items)}`]
-  return [type === 'object' ? 'map' : (type ?? 'any')]
+  if (type === 'array' && items !== undefined)
+    return [`list${plural} of ${typesOf(items, 's').join(' or ')}`]
+  if (type === undefined) return ['any']
+  return [(TYPE_NAMES[type] ?? type) + plural]
 }
 
-const literal = (value: unknown): string => code(String(value))
+const TYPE_NAMES: Readonly<Record<string, string>> = { object: 'map', array: 'list' }
 
-const pluralOf = (schema: SchemaNode): string => formatType(schema).replace(/^\w+/, '$&s')
+const literal = (value: unknown): string => code(String(value))
 
 export const FIELD_HEADER: Row = ['Key', 'Type', 'Description']
 

@@ -4,9 +4,15 @@ import { fidelityPage, isKnownDeparture } from '../../scripts/docs/departures.ts
 import { errorCodesIn } from '../../scripts/docs/error-codes.ts'
 import { createSectionTables } from '../../scripts/docs/markdown.ts'
 import { EXAMPLES, REFERENCE_PAGES, requireEntries } from '../../scripts/docs/reference.ts'
-import { fieldsOf, fieldTable } from '../../scripts/docs/schema-tables.ts'
+import {
+  fieldsOf,
+  fieldTable,
+  formatType,
+  type SchemaNode,
+} from '../../scripts/docs/schema-tables.ts'
 import { generateHeadingsModule } from '../../scripts/docs/troubleshooting-headings.ts'
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
+import { scenarioJsonSchema } from '../../src/harness/scenario/schema.ts'
 import { runScenario, SimError } from '../../src/index.ts'
 import { sampleCases } from '../support/long-suite.ts'
 
@@ -40,6 +46,27 @@ test('a nested key without a description is an error', () => {
   expect(() => fieldTable(fieldsOf({ properties: { outer } }))).toThrow(
     '"inner" has no description',
   )
+})
+
+test('the type of every time says whether the schema accepts a range', () => {
+  const listNodes = (value: unknown): readonly SchemaNode[] =>
+    typeof value === 'object' && value !== null
+      ? [value, ...Object.values(value).flatMap(listNodes)]
+      : []
+  const types = listNodes(scenarioJsonSchema()).flatMap((node) => {
+    if (typeof node.pattern !== 'string' || !new RegExp(node.pattern).test('1s')) return []
+    return `${formatType(node)}: ${new RegExp(node.pattern).test('1s..5s')}`
+  })
+
+  expect(new Set(types)).toEqual(new Set(['duration: false', 'duration range: true']))
+})
+
+test('the alternatives of a list are all plural, and their own keys are not required', () => {
+  const map = (name: string) => ({ type: 'object', properties: { [name]: {} }, required: [name] })
+  const list = { type: 'array', items: { anyOf: [{ type: 'string' }, map('a'), map('b')] } }
+
+  expect(formatType(list)).toBe('list of strings or maps')
+  expect(fieldsOf(list).map(({ isRequired }) => isRequired)).toEqual([false, false])
 })
 
 test('a link replaces only the rows that an earlier section has in the same words', () => {

@@ -17,6 +17,8 @@ const DURATION_PATTERN = '(\\d+(\\.\\d+)?(us|µs|ms|s|m|h|d))+'
 const stringWithHints = (hints: {
   readonly enum?: (string | number)[]
   readonly pattern?: string
+  /** The name of the type in the reference and in an editor. */
+  readonly title?: string
 }) =>
   z
     .union([z.string(), z.number()])
@@ -24,26 +26,34 @@ const stringWithHints = (hints: {
     .meta({ type: 'string', ...hints })
 
 /** A number has no unit, so TypeScript refuses it. In a file, it is left for the resolver to explain. */
-const timeWithHints = (hints: { readonly pattern: string }) =>
-  stringWithHints(hints) as z.ZodType<string, string>
+const timeWithHints = (hints: {
+  readonly title: 'duration' | 'duration range'
+  readonly pattern: string
+}) => stringWithHints(hints) as z.ZodType<string, string>
 
 /** A duration with a unit: `50ms`, `4s`, `7d`. */
-export const durationSchema = timeWithHints({ pattern: `^(never|-?${DURATION_PATTERN})$` })
+export const durationSchema = timeWithHints({
+  title: 'duration',
+  pattern: `^(never|-?${DURATION_PATTERN})$`,
+})
 
 /** The `duration` of a fault that is not meant to end. */
 export const FOREVER = 'forever'
 
 export const faultDurationSchema = timeWithHints({
+  title: 'duration',
   pattern: `^(${FOREVER}|${DURATION_PATTERN})$`,
 })
 
 /** A range of durations such as `0.2ms..1.5ms`, or a single duration. */
 export const durationRangeSchema = timeWithHints({
+  title: 'duration range',
   pattern: `^${DURATION_PATTERN}(\\.\\.${DURATION_PATTERN})?$`,
 })
 
 /** A time, a range of times, or `never`. */
 export const bootTimeSchema = timeWithHints({
+  title: 'duration range',
   pattern: `^(never|${DURATION_PATTERN}(\\.\\.${DURATION_PATTERN})?)$`,
 })
 
