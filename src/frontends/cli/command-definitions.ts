@@ -203,10 +203,7 @@ const moduleOption = (): Option =>
   new Option(
     '--module <FILE>',
     'add the `properties` and `bugs` that this JavaScript or TypeScript file exports',
-  ).argParser((file, previous) => {
-    if (previous === undefined) return file
-    throw new InvalidArgumentError('Pass one module that exports all invariants and bugs.')
-  })
+  )
 
 /** Adds the options that `run` and `fuzz` share. */
 function addJobOptions(command: Command): Command {

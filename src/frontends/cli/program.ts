@@ -1,4 +1,6 @@
-import { Command, CommanderError } from 'commander'
+import { Command, CommanderError, type Option } from 'commander'
+import { SimError } from '../../base/errors.ts'
+import { InterruptedError } from '../../base/interruption.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
 import { builtinScenarios, packageVersion } from '../../harness/files/package.ts'
 import { defineCommands } from './command-definitions.ts'
@@ -14,12 +16,18 @@ export async function runProgram(args: readonly string[], terminal: Terminal): P
   const program = createProgram(terminal, (exitCode) => {
     code = exitCode
   })
+  let file: string | undefined
+  program.hook('preAction', (_, command) => {
+    file = command.args[0]
+  })
   try {
     await program.parseAsync([...args], { from: 'user' })
     return code
   } catch (thrown) {
     // Commander has already printed the help text or the usage error.
     if (thrown instanceof CommanderError) return thrown.exitCode === 0 ? 0 : 2
+    if (file !== undefined && !(thrown instanceof SimError || thrown instanceof InterruptedError))
+      (await import('./saved-trace.ts')).blameEditedTrace(file, thrown)
     throw thrown
   }
 }
@@ -59,7 +67,33 @@ function createProgram(terminal: Terminal, setExitCode: (code: ExitCode) => void
     setExitCode(await walkCommand('new-cluster', { pause: true }, terminal))
   })
   defineCommands({ program, terminal, setExitCode })
+  rejectOverriddenOptions(program)
   return program
+}
+
+/**
+ * Makes it a usage error to give an option again if that would discard its earlier value, as
+ * Commander does silently. An option that collects its values in a list discards nothing.
+ */
+function rejectOverriddenOptions(command: Command): void {
+  const given = new Map<string, Option>()
+  for (const option of command.options) {
+    const key = option.attributeName()
+    command.on(`option:${option.name()}`, () => {
+      const earlier = given.get(key)
+      given.set(key, option)
+      if (earlier === undefined || Array.isArray(command.getOptionValue(key))) return
+      if (earlier !== option)
+        command.error(
+          `error: option '${option.flags}' cannot be used with option '${earlier.flags}'`,
+        )
+      if (option.required || option.optional)
+        command.error(
+          `error: option '${option.flags}' is given twice, but takes one value. Remove one, or run the command once for each value.`,
+        )
+    })
+  }
+  for (const subcommand of command.commands) rejectOverriddenOptions(subcommand)
 }
 
 /** Formats a command's name and first argument for the command list. */

@@ -3,6 +3,7 @@ import { gunzipSync } from 'node:zlib'
 import { errorMessage, throwIssue } from '../../base/errors.ts'
 import type { Run } from '../../harness/run/run.ts'
 import { parseSavedRun } from '../../harness/run/saved-run.ts'
+import { findEditedPart } from '../../world/trace/ndjson.ts'
 import { pathKind } from './path-kind.ts'
 
 export interface RunOverrides {
@@ -29,6 +30,23 @@ export function loadTraceFile(
     })
   }
   return parseSavedRun(readNdjsonFile(path), path)
+}
+
+/**
+ * Blames an unexpected error on the trace that a command has read, if that was changed after it was
+ * written. The reader does not validate every nested value, so such a trace can break any view. With
+ * an intact trace, the error is a defect of etcdsim.
+ * @throws {SimError} TRACE_EDITED.
+ */
+export function blameEditedTrace(path: string, thrown: unknown): void {
+  const part = isTraceFile(path) ? findEditedPart(readNdjsonFile(path)) : undefined
+  if (part === undefined) return
+  throwIssue({
+    code: 'TRACE_EDITED',
+    file: path,
+    message: `The trace cannot be shown, and its checksum does not match its ${part}: ${errorMessage(thrown)}.`,
+    hint: 'Regenerate the trace with this version of etcdsim, and do not edit it.',
+  })
 }
 
 export const isTraceFile = (path: string): boolean =>

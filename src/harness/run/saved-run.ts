@@ -14,6 +14,7 @@ import { TraceStore } from '../../world/trace/trace-store.ts'
 import type { ExpectationResult } from '../engine/expectation-monitor.ts'
 import { parseReport } from '../report/parse-report.ts'
 import type { Scenario } from '../scenario/scenario.ts'
+import { picturePartSchema } from '../scenario/schema.ts'
 import type { SerializedScenario } from '../scenario/serialize/serialize.ts'
 import { toVerdict } from '../verdict/verdict.ts'
 import { formatReproCommand, type Run } from './run.ts'
@@ -34,11 +35,40 @@ interface SavedScenario {
   readonly replay: { readonly yaml: string; readonly files: Readonly<Record<string, string>> }
 }
 
+const patternSchema = z.object({ kind: z.string() })
+
+const clausesSchema = z.array(z.object({ text: z.string(), when: patternSchema }))
+
+const narrationStepSchema = z.object({
+  step: z.int(),
+  ask: z.string().optional(),
+  choices: z
+    .array(z.object({ text: z.string(), correct: z.boolean(), why: z.string() }))
+    .optional(),
+  text: z.string(),
+  when: patternSchema,
+  clauses: clausesSchema.optional(),
+  collapse: z.boolean().optional(),
+  show: z.array(picturePartSchema).optional(),
+  whatIfs: z
+    .array(
+      z.object({
+        label: z.string(),
+        do: z.object({ at: z.string() }),
+        text: z.string(),
+        clauses: clausesSchema,
+      }),
+    )
+    .optional(),
+  claims: z.array(z.string()).optional(),
+} satisfies Record<keyof NarrationStep, z.ZodType>)
+
 /** Validates the fields of a `SavedScenario` that are needed to view a saved run. */
 const savedScenarioSchema = z.object({
   name: z.string(),
   title: z.string(),
   file: z.string().nullable(),
+  source: z.string().nullable(),
   description: z.string(),
   takeaway: z.string(),
   extraBugs: z.array(z.string()).optional(),
@@ -46,10 +76,10 @@ const savedScenarioSchema = z.object({
     etcdVersion: z.enum(ETCD_VERSIONS),
     startUs: z.int(),
     machines: z.array(z.object({ name: z.string() })),
-    steps: z.array(z.object({ at: z.int() })),
+    steps: z.array(z.object({ at: z.int(), action: z.object({ kind: z.string() }) })),
     discovery: z.object({ tokens: z.array(z.string()), names: z.array(z.string()) }).nullable(),
   }),
-  narration: z.array(z.object({ text: z.string(), when: z.object({ kind: z.string() }) })),
+  narration: z.array(narrationStepSchema),
   replay: z.object({ yaml: z.string(), files: z.record(z.string(), z.string()) }),
 })
 

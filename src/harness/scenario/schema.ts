@@ -473,7 +473,7 @@ const choice = z.strictObject({
   ),
 })
 
-const picturePart = z.union([
+export const picturePartSchema = z.union([
   z.enum(Object.keys(PICTURE_PARTS) as PartName[]),
   z.strictObject({
     config: z
@@ -530,7 +530,7 @@ const narrationStep = z.strictObject({
     .optional()
     .describe('Collapses the cluster bootstrap events of this step into one line.'),
   show: z
-    .array(picturePart)
+    .array(picturePartSchema)
     .optional()
     .describe(
       `What the playground draws besides the machines, and \`walk\` prints. Default: the whole state. A part is ${Object.entries(

@@ -5,7 +5,7 @@ import { NEVER } from '../../base/time.ts'
 import type { TraceEvent, TraceRecord } from '../trace-record.ts'
 import { EVENT_KINDS, eventFieldsOf, type FieldType } from './event-schema.ts'
 import type { JsonValue, TraceFile, TraceFooter, TraceHeader } from './ndjson.ts'
-import { TRACE_SCHEMA } from './ndjson.ts'
+import { splitTraceLines, TRACE_SCHEMA } from './ndjson.ts'
 
 /** Reading stops after this many issues. */
 const MAX_ISSUES = 100
@@ -28,7 +28,7 @@ interface ReaderState {
  * @throws {SimError} `TRACE_*`, with the first 100 issues in line order.
  */
 export function readTrace(text: string, file: string): TraceFile {
-  const rows = text.replace(/[\r\n]+$/, '').split(/\r?\n/)
+  const rows = splitTraceLines(text)
   const state: ReaderState = { file, issues: [], events: [], lastT: 0 }
   const first = parseRow(state, rows[0] ?? '', 1)
   const header = first === undefined ? undefined : readHeader(state, first)

@@ -1,4 +1,5 @@
 import { hashCombine, hashText } from '../../base/hash.ts'
+import { tryParseJson } from '../../base/json.ts'
 import type { TraceRecord } from '../trace-record.ts'
 
 /** Version of the trace file format. Increment it when an old reader would misread a new file. */
@@ -63,7 +64,8 @@ export function* serializeTraceLines(
   footer: Omit<TraceFooter, 'kind' | 'events' | 'eventsHash'>,
 ): Generator<string> {
   const { schema, version, seed, scenario } = header
-  yield JSON.stringify({ kind: 'etcdsim-trace', schema, version, seed, scenario })
+  const first = JSON.stringify({ kind: 'etcdsim-trace', schema, version, seed, scenario })
+  yield first
   let count = 0
   const hash = new TraceHash()
   for (const record of events) {
@@ -73,7 +75,7 @@ export function* serializeTraceLines(
     yield line
   }
   const { fingerprint, verdicts, report, applicationLog, end } = footer
-  yield JSON.stringify({
+  const last = {
     kind: 'end',
     events: count,
     fingerprint,
@@ -82,7 +84,25 @@ export function* serializeTraceLines(
     report,
     applicationLog,
     end,
-  })
+  }
+  yield JSON.stringify({ ...last, checksum: hashLines([first, JSON.stringify(last)]) })
+}
+
+/** Returns the part of a trace file that is not as `serializeTraceLines` wrote it, if there is one. */
+export function findEditedPart(text: string): 'header or footer' | 'events' | undefined {
+  const [first = '', ...events] = splitTraceLines(text)
+  const { checksum, ...last } = Object(tryParseJson(events.pop() ?? ''))
+  if (checksum !== hashLines([first, JSON.stringify(last)])) return 'header or footer'
+  return last.eventsHash === hashLines(events) ? undefined : 'events'
+}
+
+export const splitTraceLines = (text: string): readonly string[] =>
+  text.replace(/[\r\n]+$/, '').split(/\r?\n/)
+
+function hashLines(lines: readonly string[]): string {
+  const hash = new TraceHash()
+  for (const line of lines) hash.add(line)
+  return hash.text
 }
 
 /** Returns the hash that the trace footer stores as `eventsHash`. */

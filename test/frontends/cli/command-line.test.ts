@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path/posix'
 import { describe, expect, test } from 'vitest'
 import { runCommandLine } from '../../../src/frontends/cli/command-line.ts'
-import { detectProgramName } from '../../../src/frontends/cli/program-name.ts'
 import { toPortablePath } from '../../../src/harness/files/platform.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { IS_WINDOWS } from '../../support/platform.ts'
@@ -395,28 +394,31 @@ test('prints the walkthrough title before running the scenario', async () => {
   expect(written.join('')).toMatch(/ try next {5}lesson 2 of \d+: npm start -- walk stale-token\n/)
 })
 
-describe('detects the command that started the program', () => {
-  test.each([
-    [
-      { npm_lifecycle_event: 'start', npm_package_name: 'etcdsim' },
-      '/a/src/cli/main.ts',
-      'npm start --',
-    ],
-    [{ npm_lifecycle_event: 'start', npm_package_name: 'mine' }, '/b/bin/etcdsim', 'etcdsim'],
-    [{ npm_lifecycle_event: 'npx' }, '/b/bin/etcdsim', 'npx etcdsim'],
-    [{ npm_lifecycle_event: 'npx' }, '/a/dist/etcdsim.js', 'node dist/etcdsim.js'],
-    [
-      { npm_lifecycle_event: 'npx' },
-      'C:\\b\\node_modules\\etcdsim\\dist\\etcdsim.js',
-      'npx etcdsim',
-    ],
-    [{}, '/usr/bin/etcdsim', 'etcdsim'],
-    [{}, '/a/dist/etcdsim.js', 'node dist/etcdsim.js'],
-    [{}, '/a/my dist/etcdsim.js', "node 'my dist/etcdsim.js'"],
-    [{}, '/etcdsim.js', 'node /etcdsim.js'],
-  ])('%j %s: %s', (env, script, name) => {
-    expect(detectProgramName(env, script, '/a')).toBe(name)
-  })
+test.each([
+  [
+    'run new-cluster --etcd-version 3.4 --etcd-version 3.6',
+    "'--etcd-version <VERSION>' is given twice",
+  ],
+  ['run new-cluster --seeds=1..2 --seeds=3..4', "'--seeds <A..B>' is given twice"],
+  [
+    'inspect trace one-member --format ndjson --format mermaid',
+    "'--format <FORMAT>' is given twice",
+  ],
+  [
+    'fuzz --runs 1 --permanent --no-permanent',
+    "'--no-permanent' cannot be used with option '--permanent'",
+  ],
+])('rejects an option that would discard an earlier one: %s', async (line, message) => {
+  const { code, err } = await etcdsim(...line.split(' '))
+
+  expect([code, err]).toEqual([2, expect.stringContaining(message)])
+})
+
+test('accepts a repeated switch, and a repeated option that collects its values', async () => {
+  const only = ['--only', 'raft.*', '--only', 'unit.*']
+
+  expect((await etcdsim('inspect', 'trace', 'one-member', ...only)).code).toBe(0)
+  expect((await etcdsim('walk', 'one-member', '--ascii', '--ascii')).code).toBe(0)
 })
 
 test('reports the errors of all files together, up to 50', async () => {

@@ -84,7 +84,7 @@ test('rejects a second module', async () => {
 
   const { code, err } = await etcdsim('run', 'new-cluster', ...args, ...args)
 
-  expect([code, err]).toEqual([2, expect.stringContaining('Pass one module')])
+  expect([code, err]).toEqual([2, expect.stringContaining('is given twice')])
 })
 
 longTest('a pass names the properties of the module', async () => {

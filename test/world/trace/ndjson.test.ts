@@ -67,7 +67,9 @@ test('writes one event per line, with the common fields first', () => {
     '{"seq":1,"t":1,"machine":"m1","kind":"machine.powered-on","cause":0,"boot":1,"machineId":"a"}',
     '{"seq":2,"t":2,"machine":"m1","kind":"unit.started","cause":1,"unit":"etcd.service","process":4}',
     '{"seq":3,"t":2,"machine":null,"kind":"action.applied","cause":2,"action":{"kind":"heal"}}',
-    '{"kind":"end","events":3,"fingerprint":"abc","eventsHash":"82a6f8de04203acd","verdicts":[{"name":"log-matching","holds":true}],"end":{"kind":"time-reached","at":7}}',
+    expect.stringContaining(
+      '{"kind":"end","events":3,"fingerprint":"abc","eventsHash":"82a6f8de04203acd","verdicts":[{"name":"log-matching","holds":true}],"end":{"kind":"time-reached","at":7},"checksum":"',
+    ),
   ])
 })
 
