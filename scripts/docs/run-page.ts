@@ -13,8 +13,8 @@ import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node
 import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 
-/** A reader works locally, where `--update` is allowed. */
-const OUTSIDE_CI = { CI: undefined, GITHUB_ACTIONS: undefined }
+/** A reader works locally, where `--update` is allowed, and in a shell that no npm script has started. */
+const READER_ENV = { CI: undefined, GITHUB_ACTIONS: undefined, INIT_CWD: undefined }
 
 const CODE_BLOCK = /^```(\w*)\n([\s\S]*?)^```$/gm
 const FENCE = /^[ >]*(?:```|~~~)/m
@@ -162,7 +162,7 @@ class Command {
     this.text = text
     this.child = spawn('sh', ['-c', `exec 2>&1; ${text}`], {
       cwd,
-      env: { ...process.env, ...OUTSIDE_CI, NO_COLOR: '1' },
+      env: { ...process.env, ...READER_ENV, NO_COLOR: '1' },
       stdio: ['ignore', 'pipe', 'inherit'],
     })
     this.child.stdout?.setEncoding('utf8').on('data', (chunk: string) => {

@@ -3,6 +3,7 @@ import { fork } from 'node:child_process'
 import { availableParallelism } from 'node:os'
 import { extname } from 'node:path'
 import { parentPort, workerData } from 'node:worker_threads'
+import { describeLaunch } from '../../harness/files/launch.ts'
 import { tuneV8 } from '../../harness/files/v8-flags.ts'
 import { runCommandLine } from './command-line.ts'
 import { detectProgramName } from './program-name.ts'
@@ -49,7 +50,7 @@ function openProcessIo(): Omit<ProcessIo, 'env'> {
   const { stdin, stdout, stderr, env } = process
   const isInteractive = stdin.isTTY === true && stdout.isTTY === true && env.TERM !== 'dumb'
   return {
-    name: detectProgramName(env, process.argv[1] ?? '', process.cwd()),
+    name: detectProgramName(describeLaunch(), process.argv[1] ?? ''),
     out: (text) => stdout.write(text),
     err: (text) => stderr.write(text),
     isTerminal: stdout.isTTY === true,

@@ -2,7 +2,7 @@ import { sep } from 'node:path'
 import { type Issue, SimError } from '../../base/errors.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import { toRealPath } from '../../harness/files/real-path.ts'
-import { requireNeeds } from '../../harness/run/needs.ts'
+import { requireNeeds, type Supplied } from '../../harness/run/needs.ts'
 import { findAssumptions } from '../../harness/scenario/errors/warnings.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { Extensions } from '../../search/attempt.ts'
@@ -65,7 +65,7 @@ export async function openScenarios(
   args: readonly string[],
   extraFiles: readonly ResolvedFile[] = [],
   etcdVersion?: EtcdVersion,
-  extensions: Extensions = {},
+  extensions: Supplied = {},
 ): Promise<LoadedScenarios> {
   const scenarios: Scenario[] = []
   const invalidFiles: InvalidFile[] = []

@@ -1,5 +1,6 @@
 import type { ChildProcess } from 'node:child_process'
 import { escapeOutput } from '../../base/text/escape.ts'
+import { inWorkingDirectory } from '../../harness/files/launch.ts'
 import { FileGuard } from './write-file.ts'
 
 /** 0: success. 1: a run failed or was interrupted. 2: invalid input. 3: internal error. */
@@ -7,7 +8,7 @@ export type ExitCode = 0 | 1 | 2 | 3
 
 /** The I/O and environment of the process. Tests substitute a fake. */
 export interface ProcessIo {
-  /** The command that started the program, such as `npm start --`. Used in suggested commands. */
+  /** The command that starts the program in its working directory, such as `npm start --`. */
   readonly name: string
   /** Writes to stdout, which is for data. */
   readonly out: (text: string) => unknown
@@ -46,6 +47,10 @@ export interface ProcessIo {
  * control characters and CI workflow commands.
  */
 export interface Terminal extends ProcessIo {
+  /** The command that starts the program from the user's shell. Used in suggested commands. */
+  readonly name: string
+  /** `ProcessIo.name`, for a command that is saved in a file and so must not name this directory. */
+  readonly portableName: string
   /**
    * Like `out`, but keeps color sequences. Use it for rendered lines, which contain no other
    * control characters.
@@ -72,6 +77,8 @@ export function createTerminal(io: ProcessIo): Terminal {
       .join('')
   return {
     ...io,
+    name: inWorkingDirectory(io.name, io.env),
+    portableName: io.name,
     get columns() {
       return io.columns
     },

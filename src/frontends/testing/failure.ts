@@ -18,8 +18,13 @@ import {
 } from '../../harness/engine/failure.ts'
 import type { Simulation } from '../../harness/engine/simulation.ts'
 import { listAllowedViolations } from '../../harness/engine/simulation-options.ts'
+import {
+  describeLaunch,
+  formatPackageCommand,
+  inWorkingDirectory,
+} from '../../harness/files/launch.ts'
 import { locateTroubleshootingPage, packageVersion } from '../../harness/files/package.ts'
-import { toPortablePath, toUserShell } from '../../harness/files/platform.ts'
+import { quotePath, toPortablePath, toUserShell } from '../../harness/files/platform.ts'
 import { describeSaved } from '../../harness/files/saved-failure.ts'
 import type { ClientRow } from '../../harness/report/events.ts'
 import { formatCause, formatFailure, formatFailures } from '../../harness/report/format-failures.ts'
@@ -309,7 +314,7 @@ function formatFailureReport(
     const failures = report.failures.map((one) => (one.kind === 'test' ? { ...one, hint } : one))
     const trace = writeTrace(failed, options, { ...report, failures })
     if (!usesCustomCode(run)) writeScenario(failed, options)
-    lines.push(`Open in the browser: npx etcdsim playground ${trace}`)
+    lines.push(formatPlaygroundLine(trace))
     lines.push(`Rerun the test in this world: ${rerun}`)
   } catch (writeError) {
     lines.push(`Could not save the run: ${errorMessage(writeError)}`)
@@ -331,7 +336,15 @@ function formatExample({ drawn, input, seed, faults }: Replay): string {
 function saveReplay(baseName: string, replay: Replay, test: TestIdentity) {
   const file = writeOutput(`${baseName}.json`, `${JSON.stringify(replay, null, 2)}\n`)
   const format = (path: string) => toUserShell(`ETCDSIM_REPLAY=${path} ${test.command}`)
-  return { rerun: format(file), command: format(`${THIS_FOLDER}/${basename(file)}`) }
+  return {
+    rerun: inWorkingDirectory(format(file), process.env),
+    command: format(`${THIS_FOLDER}/${basename(file)}`),
+  }
+}
+
+function formatPlaygroundLine(trace: string): string {
+  const command = `${formatPackageCommand('etcdsim', describeLaunch())} playground ${quotePath(trace)}`
+  return `Open in the browser: ${inWorkingDirectory(command, process.env)}`
 }
 
 interface SavedScenario {
@@ -373,10 +386,10 @@ export function createScenarioError(run: Run, { test, scenarioFile, note }: Save
     ...(isOutput(scenarioFile)
       ? [
           `Copy its folder into your project, and add the file's path to \`examples\`.`,
-          'The file has its own steps and settings, so a fix to those must be made there too.',
+          'The file is a copy of the scenario. If you fix the failure by changing a step or a flag in your test, make the same change in the file.',
         ]
       : []),
-    `Open in the browser: npx etcdsim playground ${trace}`,
+    formatPlaygroundLine(trace),
     `Rerun the test in this world: ${saveScenarioReplay({ test, scenarioFile }).rerun}`,
   ].join('\n')
   return new RunFailedError(

@@ -3,6 +3,11 @@ import { readFileSync } from 'node:fs'
 import { dirname, relative, resolve } from 'node:path'
 import { throwIssue } from '../../base/errors.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
+import {
+  describeLaunch,
+  formatNodeCommand,
+  formatRunnerCommand,
+} from '../../harness/files/launch.ts'
 import { toPortablePath } from '../../harness/files/platform.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
@@ -56,22 +61,25 @@ export function identifyTest(name: string | undefined): TestIdentity {
       ? Reflect.get(globalThis, Symbol.for('$$jest-matchers-object'))?.state
       : undefined
   const { currentTestName: title, testPath } = vitest ?? jest ?? {}
+  const launch = describeLaunch()
   if (title !== undefined) {
+    // Vitest starts its workers with flags of its own.
     const runner = vitest
-      ? 'npx vitest run'
-      : 'node --experimental-vm-modules node_modules/jest/bin/jest.js'
+      ? formatRunnerCommand('vitest run', { ...launch, execArgv: [] })
+      : formatRunnerCommand('jest', launch)
     // vitest joins the titles of suites with " > " here, but with a space when it filters.
     const command = `${runner} ${toArgument(testPath)} -t ${toPattern(title.replaceAll(' > ', ' '))}`
     return { name: name ?? title, command }
   }
   const resource = executionAsyncResource()
+  const node = formatNodeCommand(launch)
   const file = toArgument(process.argv[1])
   if (resource.constructor?.name !== 'Test' || !('name' in resource))
-    return { name: name ?? file, command: `node ${file}` }
+    return { name: name ?? file, command: `${node} ${file}` }
   const nodeTitle = String(resource.name)
   return {
     name: name ?? nodeTitle,
-    command: `node --test --test-name-pattern=${toPattern(nodeTitle)} ${file}`,
+    command: `${node} --test --test-name-pattern=${toPattern(nodeTitle)} ${file}`,
   }
 }
 

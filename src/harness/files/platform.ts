@@ -11,11 +11,15 @@ export const quotePath = (path: string): string => toUserShell(shellQuote(toPort
 
 /**
  * Translates a POSIX command into PowerShell on Windows. The command consists of words from
- * `shellQuote`, and may begin with one unquoted `NAME=value`.
+ * `shellQuote`, and may begin with assignments such as `NAME=value`.
  */
 export function toUserShell(command: string, platform: string = process.platform): string {
   if (platform !== 'win32') return command
-  return command.replaceAll("'\\''", "''").replace(/^(\w+)=(\S+) (.*)/s, (_, name, value, rest) => {
-    return `$env:${name}='${value}'; ${rest}; $env:${name}=$null`
-  })
+  const quoted = command.replaceAll("'\\''", "''")
+  const assignments = [...quoted.matchAll(/(\w+)=(?:'((?:[^']|'')*)'|(\S+)) /gy)]
+  return [
+    ...assignments.map(([, name, inQuotes, plain]) => `$env:${name}='${inQuotes ?? plain}'`),
+    quoted.slice(assignments.reduce((length, [text]) => length + text.length, 0)),
+    ...assignments.map(([, name]) => `$env:${name}=$null`),
+  ].join('; ')
 }

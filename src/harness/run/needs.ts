@@ -12,7 +12,11 @@ import type { Scenario } from '../scenario/scenario.ts'
 /** Stands for the folder of a saved failure in `needs.command`, so that the folder can be moved. */
 export const THIS_FOLDER = 'THIS_FOLDER'
 
-type Supplied = SimulationOptions & { readonly hasBody?: boolean }
+export type Supplied = SimulationOptions & {
+  readonly hasBody?: boolean
+  /** The command that starts etcdsim, for the hint. Default: `npx etcdsim`. */
+  readonly program?: string
+}
 
 /** Returns what repeats the failures of a run with these options, or undefined if a file suffices. */
 export function findNeeds(
@@ -65,7 +69,7 @@ export function requireNeeds(scenario: Scenario, supplied: Supplied): void {
   ]
   const command =
     needs.command === undefined
-      ? `npx etcdsim run ${args.map(shellQuote).join(' ')}`
+      ? `${supplied.program ?? 'npx etcdsim'} run ${args.map(shellQuote).join(' ')}`
       : fillInFolder(needs.command, file ?? '')
   throwIssue({
     code: 'SCENARIO_NEEDS_CODE',

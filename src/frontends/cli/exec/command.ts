@@ -276,9 +276,9 @@ class ExecJob {
     const file = prepareShrunkFile(join(output, `exec-${hash}-${seed}`))
     const { path } = file
     terminal.files.claim([file])
-    const formatReplay = (from: string) =>
-      withProgramName(this.formatCommand(['--replay', from]), terminal.name)
-    const command = formatReplay(`${THIS_FOLDER}/${basename(path)}`)
+    const formatReplay = (from: string, program: string) =>
+      withProgramName(this.formatCommand(['--replay', from]), program)
+    const command = formatReplay(`${THIS_FOLDER}/${basename(path)}`, terminal.portableName)
     const needs = { body: this.command.join(' '), command }
     const saved = describeSaved(failed.run.failures[0])
     writeScenario(terminal.files, file, serializeScenario({ ...scenario, saved, needs }))
@@ -289,7 +289,7 @@ class ExecJob {
       `${path}: ${size}.${caveat}`,
       ...formatSteps(toScenarioTimes(base, steps)),
       ...formatLeaseNote(steps, !isCutShort),
-      `Replay: ${formatReplay(path)}`,
+      `Replay: ${formatReplay(path, terminal.name)}`,
     ]
     terminal.err(`${lines.join('\n  ')}\n`)
     const executions = await this.repeat(scenario)
@@ -326,7 +326,8 @@ class ExecJob {
 
   private openReporter(count: number) {
     const versions = { etcdsim: packageVersion(), node: process.versions.node }
-    const info = { count, invalidFiles: [], versions, bugs: [] }
+    const { etcdVersion } = this.options
+    const info = { count, invalidFiles: [], versions, bugs: [], etcdVersion }
     return openReporters(this.options.reporter ?? [], this.terminal, info)
   }
 

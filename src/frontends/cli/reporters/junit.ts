@@ -20,8 +20,12 @@ export function junitReporter({ out, name }: ReportOutput, job: JobInfo): Report
   const suites = new Map<string, RunReport[]>()
   return {
     add(report) {
-      const reports = suites.get(report.file) ?? []
-      suites.set(report.file, reports)
+      const suite = formatSuiteName(report.file.replace(/\.yaml$/, ''), {
+        etcdVersion: report.etcdVersion ?? job.etcdVersion,
+        bugs: report.bugs,
+      })
+      const reports = suites.get(suite) ?? []
+      suites.set(suite, reports)
       reports.push(report)
     },
     end(end) {
@@ -48,13 +52,28 @@ export function junitReporter({ out, name }: ReportOutput, job: JobInfo): Report
       const lines = [
         '<?xml version="1.0" encoding="UTF-8"?>',
         `<testsuites name="etcdsim" ${formatCounts([...suites.values()].flat(), errors)}>`,
-        ...errors.flatMap(errorLines),
-        ...[...suites.values()].flatMap((reports) => suiteLines(reports, job, name)),
+        ...errors.flatMap((error) => errorLines(formatSuiteName(error.file, job), error)),
+        ...[...suites].flatMap(([suite, reports]) => suiteLines(suite, reports, job, name)),
         '</testsuites>',
       ]
       out(`${lines.join('\n')}\n`)
     },
   }
+}
+
+/**
+ * CI systems identify a test by its names, also across reports. So the name of a suite has the path
+ * of its scenario, and the options that change what is simulated: `a/failover (etcd 3.4)`.
+ */
+function formatSuiteName(
+  path: string,
+  { etcdVersion, bugs }: Pick<JobInfo, 'etcdVersion' | 'bugs'>,
+): string {
+  const variant = [
+    ...(etcdVersion === undefined ? [] : [`etcd ${etcdVersion}`]),
+    ...bugs.map((bug) => `bug ${bug}`),
+  ]
+  return variant.length === 0 ? path : `${path} (${variant.join(', ')})`
 }
 
 function formatCounts(reports: readonly RunReport[], others: readonly JobError[] = []): string {
@@ -69,13 +88,13 @@ function formatCounts(reports: readonly RunReport[], others: readonly JobError[]
   )
 }
 
-function errorLines(error: JobError): readonly string[] {
+function errorLines(suite: string, error: JobError): readonly string[] {
   const { file, name, messages, isAllowed } = error
   const type = name === 'load' ? 'invalid-file' : 'incomplete'
   const message = quoteAttribute(messages[0] ?? '')
   return [
-    `  <testsuite name=${quoteAttribute(file)} ${formatCounts([], [error])}>`,
-    `    <testcase classname=${quoteAttribute(file)} name="${name}" file=${quoteAttribute(file)}>`,
+    `  <testsuite name=${quoteAttribute(suite)} ${formatCounts([], [error])}>`,
+    `    <testcase classname=${quoteAttribute(suite)} name="${name}" file=${quoteAttribute(file)}>`,
     isAllowed
       ? `      <skipped message=${message}/>`
       : `      <error message=${message} type="${type}">${escapeXml(messages.join('\n'))}</error>`,
@@ -85,14 +104,17 @@ function errorLines(error: JobError): readonly string[] {
 }
 
 function suiteLines(
+  suite: string,
   reports: readonly RunReport[],
   { versions, isVerbose }: JobInfo,
   program: string,
 ): readonly string[] {
   return [
-    `  <testsuite name=${quoteAttribute(reports[0]?.name ?? '')} ${formatCounts(reports)}>`,
+    `  <testsuite name=${quoteAttribute(suite)} ${formatCounts(reports)}>`,
     ...propertyLines('    ', Object.entries(versions)),
-    ...reports.flatMap((report) => caseLines(report, formatOutcome(report, program, isVerbose))),
+    ...reports.flatMap((report) =>
+      caseLines(suite, report, formatOutcome(report, program, isVerbose)),
+    ),
     '  </testsuite>',
   ]
 }
@@ -107,10 +129,14 @@ function propertyLines(
   return [`${indent}<properties>`, ...lines, `${indent}</properties>`]
 }
 
-function caseLines(report: RunReport, outcome: readonly string[]): readonly string[] {
-  const { name, file, stats, totals, warnings } = report
+function caseLines(
+  suite: string,
+  report: RunReport,
+  outcome: readonly string[],
+): readonly string[] {
+  const { file, stats, totals, warnings } = report
   const time = stats === null ? '' : ` time="${stats.seconds.toFixed(3)}"`
-  const head = `    <testcase classname=${quoteAttribute(name)} name=${quoteAttribute(formatRunName(report))}`
+  const head = `    <testcase classname=${quoteAttribute(suite)} name=${quoteAttribute(formatRunName(report))}`
   const properties =
     stats === null || totals === null
       ? []

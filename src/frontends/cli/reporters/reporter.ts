@@ -7,6 +7,7 @@
 
 import type { Issue } from '../../../base/errors.ts'
 import { formatShare } from '../../../base/text/format-count.ts'
+import type { EtcdVersion } from '../../../base/version.ts'
 import type { FaultCounts } from '../../../harness/verdict/evidence/faults.ts'
 import type { SeedRange } from '../seed-range.ts'
 import type { RunReport } from './run-report.ts'
@@ -39,6 +40,8 @@ export interface JobInfo {
   readonly versions: { readonly etcdsim: string; readonly node: string }
   /** Injected bugs that are enabled in every run. */
   readonly bugs: readonly string[]
+  /** The value of `--etcd-version`. */
+  readonly etcdVersion?: EtcdVersion | undefined
   /** True with `--verbose`. */
   readonly isVerbose?: boolean
 }

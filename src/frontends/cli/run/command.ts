@@ -84,13 +84,13 @@ async function runOnce(
   options: RunCommandOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  let inputs = await loadInputs(args, options)
+  let inputs = await loadInputs(args, options, terminal.name)
   claimOutputs(inputs, options, terminal)
   if (options.update === true) {
     const { updateExpectations } = await import('./update.ts')
     const { loaded, bugs } = inputs
     await updateExpectations(loaded.scenarios, { seed: options.seed, bugs }, terminal)
-    inputs = await loadInputs(args, options)
+    inputs = await loadInputs(args, options, terminal.name)
   }
   const { loaded, bugs } = inputs
   if (loaded.invalidFiles.length > 0) {
@@ -122,6 +122,7 @@ async function runOnce(
     invalidFiles: loaded.invalidFiles,
     versions: { etcdsim: packageVersion(), node: process.versions.node },
     bugs,
+    etcdVersion: settings.etcdVersion,
     isVerbose: options.verbose === true,
   })
   const shrinker =
@@ -197,7 +198,11 @@ interface JobInputs {
 
 const NO_FAILED_RUNS: FailedRuns = { runs: [], invalidFiles: [], bugs: [] }
 
-async function loadInputs(args: readonly string[], options: RunCommandOptions): Promise<JobInputs> {
+async function loadInputs(
+  args: readonly string[],
+  options: RunCommandOptions,
+  program: string,
+): Promise<JobInputs> {
   const { bug: requestedBugs = [], builtin = false, failed } = options
   findBugs(requestedBugs)
   if (args.length === 0 && !builtin && failed === undefined) throwNoScenarios()
@@ -213,12 +218,10 @@ async function loadInputs(args: readonly string[], options: RunCommandOptions): 
   const extensions = { module, failOnKnownBugs, strict }
   // An invalid module is reported before any worker starts.
   const supplied = loadExtensions(extensions, bugs)
-  const loaded = await openScenarios(
-    files,
-    builtin ? builtinScenarioFiles() : [],
-    etcdVersion,
-    supplied,
-  )
+  const loaded = await openScenarios(files, builtin ? builtinScenarioFiles() : [], etcdVersion, {
+    ...supplied,
+    program,
+  })
   const requests = loaded.scenarios.flatMap((scenario): readonly ScenarioRequest[] => {
     const seeds = seedsByFile.get(scenario.file ?? '')
     return seeds === undefined ? [{ scenario }] : seeds.map((seed) => ({ scenario, seed }))
