@@ -61,7 +61,10 @@ const formatExemption = (exemption: Counted): string =>
     : `with recovery waived for a machine that ${WAIVED_STATES[exemption.state]}`
 
 const formatRuns = (count: ExemptionCount): string =>
-  `${formatCount(count.runs, 'run')} ${formatExemption(count)} (seed ${count.seed})`
+  `${formatCount(count.runs, 'run')} ${formatExemption(count)} (${count.runs === 1 ? 'that run' : 'the first'} has the seed ${count.seed})`
+
+const SET_ASIDE_NOTE =
+  'Your properties were checked in those runs too. Only what the bug explains was excused, such as an `eventually` that is false while the cluster is stuck.'
 
 /** A shorter search of the library is extended to this many runs before it fails for having tested no fault. */
 export const MIN_RUNS_TO_GIVE_UP = 30
@@ -243,11 +246,16 @@ export class SearchTally {
     return this.faults.effective > 0 && !this.hasTestedFault
   }
 
-  /** Returns a phrase such as "12 of 14 faults took effect, 1 run set aside for ... (seed 3)". */
-  formatOutcome(): string {
+  /** Returns a phrase such as "12 of 14 faults took effect". */
+  formatFaults(): string {
     const { effective, applied } = this.faults
-    const exempt = this.exemptions.map(formatRuns)
-    return [`${effective} of ${formatCount(applied, 'fault')} took effect`, ...exempt].join(', ')
+    return `${effective} of ${formatCount(applied, 'fault')} took effect`
+  }
+
+  /** Returns the lines of a summary that say which runs were exempt, and what was checked in them. */
+  formatExemptions(): readonly string[] {
+    const lines = this.exemptions.map((count) => `${formatRuns(count)}.`)
+    return isSetAside(this.exemptions) ? [...lines, SET_ASIDE_NOTE] : lines
   }
 
   /** Returns the line of a summary that says in how many runs there were clients, if that applies. */
@@ -313,7 +321,7 @@ export class SearchTally {
   listProblems(advice = 'Allow more runs, or other faults.'): readonly string[] {
     if (this.failures > 0) return this.describeUnmetProperties()
     const idle = `The search failed, because none of its faults had an effect. ${advice}`
-    const setAside = `The search failed, because every run in which a fault had an effect was set aside (${this.formatOutcome()}). Allow more runs, or choose faults from which the cluster can recover.`
+    const setAside = `The search failed, because every run in which a fault had an effect was set aside (${[this.formatFaults(), ...this.exemptions.map(formatRuns)].join(', ')}). Allow more runs, or choose faults from which the cluster can recover.`
     return [
       ...(this.hasOnlyIdleFaults ? [idle] : []),
       ...(this.hasOnlySetAsideFaults ? [setAside] : []),

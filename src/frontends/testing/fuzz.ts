@@ -209,10 +209,7 @@ export function searchScenarios<T>(
       options.onRun?.(result.run)
       unchecked ??= result.unchecked
       const waived = result.run.warnings.filter(({ kind }) => kind === 'waived-recovery')
-      printWarnings(
-        test.name,
-        waived.map(({ message }) => message),
-      )
+      printWarnings(test.name, waived)
       const counts = { points, coverage: collectCoverage(result.run), idleBugs: listIdleBugs() }
       return {
         ...result,

@@ -194,10 +194,11 @@ export async function runSearch<Case, Result extends TestRun>(
     throw new Error([...problems, `The search had the seed ${seed}.`].join('\n'))
   const kept = examples.length === 0 ? '' : `${formatCount(examples.length, 'example')} and `
   const outcome = tally.hasFaults
-    ? `with faults: ${tally.formatOutcome()}`
+    ? `with faults: ${tally.formatFaults()}`
     : 'without generated faults'
   const lines = [
     `etcdsim: "${test.name}" passed ${kept}${formatCount(tally.runs, 'run')} ${outcome} (seed ${seed}).`,
+    ...tally.formatExemptions(),
     ...(allowViolations === true ? ['All built-in invariants were allowed to be violated.'] : []),
     ...(tally.runs === 1 ? (first.exemptions ?? []).map(describeExemption) : []),
     ...tally.formatClients(),
@@ -208,10 +209,7 @@ export async function runSearch<Case, Result extends TestRun>(
   ]
   console.error(lines.join('\n  '))
   const result = toResult(seed, tally, first)
-  printWarnings(
-    test.name,
-    result.warnings.map(({ message }) => message),
-  )
+  printWarnings(test.name, result.warnings)
   return result
 }
 

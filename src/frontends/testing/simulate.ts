@@ -18,6 +18,8 @@ import {
   describeViolation,
   type FailureFacts,
   listExpectedViolations,
+  type RunWarning,
+  warnOfOmissions,
 } from '../../harness/engine/failure.ts'
 import { Simulation } from '../../harness/engine/simulation.ts'
 import {
@@ -354,7 +356,10 @@ export async function runWorld<T>(
   const isSkipped = fc.PreconditionFailure.isFailure(scheduler.failure?.value)
   // The error of fast-check has no message, and `simulate` or a replay may show it.
   if (isSkipped) Object(scheduler.failure?.value).message ||= 'The condition of fc.pre() is false.'
-  printWarnings(test.name, world.result?.warnings.map(({ message }) => message) ?? run.warnings)
+  printWarnings(
+    test.name,
+    world.result?.warnings ?? warnOfOmissions({ warnings: run.warnings, droppedChecks: [] }),
+  )
   const replay = { test: test.name, seed: run.seed, faults, isSearch, baseline, drawn, input }
   const failed = {
     run,
@@ -401,14 +406,19 @@ export async function runWorld<T>(
   }
 }
 
-/** The lines that have been printed, so that a test that runs many worlds warns only once. */
+/** The tests and subjects of the warnings that have been printed. */
 const printedWarnings = new Set<string>()
 
-export function printWarnings(test: string, warnings: readonly string[]): void {
-  for (const line of warnings.map((warning) => `etcdsim: "${test}": ${warning}`)) {
-    if (!printedWarnings.has(line)) console.error(line)
-    printedWarnings.add(line)
-  }
+/**
+ * Prints the warnings of a run, except those whose subject an earlier run of the test has had. Their
+ * messages differ only in details of the run, such as times and machines.
+ */
+export function printWarnings(test: string, warnings: readonly RunWarning[]): void {
+  const keyOf = ({ kind, subject }: RunWarning) => JSON.stringify([test, kind, subject])
+  const unseen = warnings.filter((warning) => !printedWarnings.has(keyOf(warning)))
+  for (const warning of unseen) printedWarnings.add(keyOf(warning))
+  for (const message of new Set(unseen.map(({ message }) => message)))
+    console.error(`etcdsim: "${test}": ${message}`)
 }
 
 function createRuntime(run: Simulation, options: WorldOptions): Runtime {

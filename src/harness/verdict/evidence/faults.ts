@@ -70,7 +70,11 @@ export function examineFaults(input: {
           step,
           effects: [{ origin }],
         } = group
-        const subject = `step ${step && steps.indexOf(step) + 1}, action ${step?.actions.indexOf(origin)}`
+        // A test body may apply other steps in every run, so their positions identify nothing.
+        const subject =
+          step?.written === undefined
+            ? `step ${step && steps.indexOf(step) + 1}, action ${step?.actions.indexOf(origin)}`
+            : `added step ${withoutTrigger(origin).kind}`
         return { kind: 'idle-fault', subject, message, location }
       }),
     )
