@@ -1,7 +1,6 @@
 // Test runners do not check types, so the library must reject any wrong argument with a SimError
 // that has a fix. Each call here is a valid one in which some values have been replaced.
 
-import { rmSync } from 'node:fs'
 import fc from 'fast-check'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import type { FuzzSearchOptions } from '../../src/frontends/testing/fuzz.ts'
@@ -242,8 +241,6 @@ beforeAll(() => void vi.spyOn(console, 'error').mockImplementation(noop))
 
 afterAll(() => {
   vi.restoreAllMocks()
-  for (const type of ['json', 'ndjson', 'yaml'])
-    rmSync(`.etcdsim/arguments.${type}`, { force: true })
 })
 
 test('the calls cover every exported function', () => {

@@ -1,14 +1,8 @@
 // With no options, `check` must find bugs that need faults on the time scales of production.
 
-import { rmSync } from 'node:fs'
-import { afterAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { check } from '../../src/frontends/testing/testing.ts'
 import { APPLICATIONS } from './applications.ts'
-
-afterAll(() => {
-  for (const extension of ['json', 'ndjson', 'yaml'])
-    rmSync(`.etcdsim/production.${extension}`, { force: true })
-})
 
 describe.each(Object.entries(APPLICATIONS))('%s', (_, application) => {
   // Other tests cover shrinking, which would take most of the time.

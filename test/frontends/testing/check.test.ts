@@ -1,8 +1,7 @@
-import { rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { runInThisContext } from 'node:vm'
 import fc from 'fast-check'
-import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import {
   always,
   check,
@@ -30,11 +29,6 @@ beforeEach(() => {
 afterEach(() => {
   vi.restoreAllMocks()
   vi.unstubAllEnvs()
-})
-
-afterAll(() => {
-  for (const extension of ['json', 'ndjson', 'yaml'])
-    rmSync(`.etcdsim/retry.${extension}`, { force: true })
 })
 
 const OPTIONS = { seed: 1, hosts: ['app'], name: 'retry' }

@@ -1,7 +1,6 @@
-import { rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Etcd3, type IOptions } from 'etcd3'
-import { afterAll, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { simulate, type World } from '../../../src/frontends/testing/testing.ts'
 import type { Step } from '../../../src/index.ts'
 import { runScenario } from '../../../src/index.ts'
@@ -10,12 +9,6 @@ import { longTest } from '../../support/long-suite.ts'
 import { etcdsim } from '../cli/run-cli.ts'
 
 const SAVED_SCENARIO = '.etcdsim/two-clients.yaml'
-
-afterAll(() => {
-  for (const name of ['two-clients', 'abandoned', 'late'])
-    for (const type of ['yaml', 'json', 'ndjson'])
-      rmSync(`.etcdsim/${name}.${type}`, { force: true })
-})
 
 const outage = (machine: string, kind: 'stop' | 'crash', at: number, duration: number): Step => ({
   at: `${at}s`,

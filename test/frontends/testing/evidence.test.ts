@@ -34,8 +34,6 @@ beforeAll(() => void vi.spyOn(console, 'error').mockImplementation(() => undefin
 afterAll(() => {
   vi.restoreAllMocks()
   rmSync(folder, { recursive: true })
-  for (const type of ['json', 'ndjson', 'yaml'])
-    rmSync(`.etcdsim/evidence.${type}`, { force: true })
 })
 
 const messageOf = (result: Promise<unknown>): Promise<string> =>

@@ -1,14 +1,9 @@
-import { rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Etcd3 } from 'etcd3'
-import { afterAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { passes, simulate } from '../../../src/frontends/testing/testing.ts'
 import type { Step } from '../../../src/index.ts'
 import { longTest, sampleCases } from '../../support/long-suite.ts'
-
-afterAll(() => {
-  for (const type of ['yaml', 'json', 'ndjson']) rmSync(`.etcdsim/slow.${type}`, { force: true })
-})
 
 /** Each client connects, and returns a function that writes a key with a timeout. */
 const CLIENTS = {

@@ -1,7 +1,7 @@
-import { readFileSync, rmSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { runInThisContext } from 'node:vm'
 import fc from 'fast-check'
-import { afterAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { parseDuration } from '../../../src/base/text/duration.ts'
 import { faults, passes, simulate } from '../../../src/frontends/testing/testing.ts'
 import { parseSavedRun } from '../../../src/harness/run/saved-run.ts'
@@ -14,15 +14,6 @@ import {
 } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
 import { longTest } from '../../support/long-suite.ts'
-
-const FILES = ['.etcdsim/assertion.yaml', '.etcdsim/broken.yaml', '.etcdsim/custom-program.ndjson']
-
-afterAll(() => {
-  const replays = FILES.flatMap((file) =>
-    ['json', 'ndjson'].map((type) => file.replace(/\w+$/, type)),
-  )
-  for (const file of [...FILES, ...replays]) rmSync(file, { force: true })
-})
 
 const V2_CLUSTER = { cluster: { size: 3, flags: ['--enable-v2'] }, 'etcd-version': '3.4' }
 
