@@ -110,6 +110,14 @@ test('an unhandled rejection fails the simulation', () =>
   ).rejects.toThrow(/^unhandled/))
 `
 
+const JEST_TYPESCRIPT_TEST = `
+import { expect, test } from '@jest/globals'
+import { simulate, type World } from 'etcdsim/testing'
+
+test('has a leader', () =>
+  simulate(1, {}, (world: World) => expect(world.leader).toBe('m1')), 120_000)
+`
+
 const ENTRY_MODULE_PROGRAM = `
 import { simulate } from 'etcdsim/testing'
 
@@ -239,10 +247,15 @@ function checkNodeTest(project: string): void {
 }
 
 function checkJest(project: string): void {
-  install(project, 'jest@30')
+  install(project, 'jest@30', '@jest/globals@30', '@swc/core', '@swc/jest')
   writeFileSync(join(project, 'jest.test.mjs'), JEST_TEST)
   const jest = ['node_modules/jest/bin/jest.js', '--testTimeout=120000', '--transform={}']
   exec(project, 'node', '--experimental-vm-modules', ...jest, 'jest.test.mjs')
+  const reference = readFileSync(join(PACKAGE_FOLDER, 'docs/reference/testing.md'), 'utf8')
+  const [config = ''] = /^\/\/ jest\.config\.mjs\n[^`]+/m.exec(reference) ?? []
+  writeFileSync(join(project, 'jest.config.mjs'), config)
+  writeFileSync(join(project, 'typed.test.ts'), JEST_TYPESCRIPT_TEST)
+  exec(project, 'sh', '-c', 'NODE_OPTIONS=--experimental-vm-modules npx --no jest typed.test.ts')
 }
 
 function checkExample(name: string): void {
