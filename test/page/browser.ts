@@ -12,13 +12,17 @@ import { PACKAGE_FOLDER } from '../../src/harness/files/package.ts'
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome']
 /** File URL of the built page. */
 export const PAGE = pathToFileURL(resolve(PACKAGE_FOLDER, 'dist/playground.html')).href
+export const VIEWPORT = { width: 1440, height: 900 }
 
 /** Launches the system's Chromium with background networking disabled. */
 export async function startBrowser(extraFlags: readonly string[] = []): Promise<Browser> {
   const { chromium } = loadPlaywright()
   const isRoot = process.getuid?.() === 0
+  const executablePath = findProgram(NAMES)
+  if (executablePath === undefined)
+    throw new Error('No Chromium: run `apt-get install -y chromium`.')
   return chromium.launch({
-    executablePath: findBrowser(),
+    executablePath,
     args: [
       '--disable-gpu',
       '--disable-quic',
@@ -32,13 +36,10 @@ export async function startBrowser(extraFlags: readonly string[] = []): Promise<
   })
 }
 
-function findBrowser(): string {
+/** Returns the path of the first program on the PATH that has one of the names. */
+export function findProgram(names: readonly string[]): string | undefined {
   const folders = (process.env.PATH ?? '').split(delimiter)
-  const found = folders
-    .flatMap((folder) => NAMES.map((name) => join(folder, name)))
-    .find(isExecutable)
-  if (found === undefined) throw new Error('No Chromium: run `apt-get install -y chromium`.')
-  return found
+  return folders.flatMap((folder) => names.map((name) => join(folder, name))).find(isExecutable)
 }
 
 function isExecutable(path: string): boolean {
@@ -67,7 +68,7 @@ export async function openPage(
   options: BrowserContextOptions = {},
 ): Promise<OpenedPage> {
   const context = await browser.newContext({
-    viewport: { width: 1440, height: 900 },
+    viewport: VIEWPORT,
     reducedMotion: 'reduce',
     ...options,
   })

@@ -1,6 +1,6 @@
 import { defineConfig } from 'vitest/config'
 
-/** Tests the built page in Chromium. Files run serially so that they do not compete for CPU. */
+/** Tests the built page in browsers. Files run serially so that they do not compete for CPU. */
 export default defineConfig({
   test: {
     root: new URL('../..', import.meta.url).pathname,

@@ -1,0 +1,74 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { expect, onTestFinished, test } from 'vitest'
+import { readLibrary } from '../../scripts/build/library.ts'
+import { play } from '../../src/frontends/playground/play.ts'
+import type { RunSpec } from '../../src/frontends/playground/run-spec.ts'
+import { runScenario } from '../../src/index.ts'
+import { loadScenario } from '../../src/node.ts'
+import { requireInput } from '../support/required-input.ts'
+import { PAGE } from './browser.ts'
+import { OTHER_BROWSERS, PAGE_TIMEOUT_MS, type Tab } from './other-browsers.ts'
+
+/** WebKitWebDriver does not report a page's errors, so the page collects them itself. */
+const COLLECT_ERRORS = `<script>
+  const pageErrors = []
+  addEventListener('error', ({ message }) => pageErrors.push(message))
+  addEventListener('unhandledrejection', ({ reason }) => pageErrors.push(String(reason)))
+  console.error = (...parts) => pageErrors.push(parts.join(' '))
+</script>`
+
+/** Page script that returns the times of the journal that run into the text beside them. */
+const OVERFLOWING_TIMES = `[...document.querySelectorAll('.journal time')]
+  .filter((time) => time.scrollWidth > time.clientWidth)
+  .map((time) => time.textContent)`
+
+/** Copies the built page, with `COLLECT_ERRORS` before its own scripts. Returns the copy's URL. */
+function copyPage(folder: string): string {
+  const file = join(folder, 'playground.html')
+  writeFileSync(file, readFileSync(new URL(PAGE), 'utf8').replace('<body>', `$&${COLLECT_ERRORS}`))
+  return pathToFileURL(file).href
+}
+
+/** Waits until an element is in the page and the worker has finished. Fails on an error of the page. */
+async function waitFor(tab: Tab, xpath: string): Promise<void> {
+  const query = JSON.stringify(`boolean(//main[@aria-busy="false"]${xpath})`)
+  const isDone = `pageErrors.length > 0 || document.evaluate(${query}, document).booleanValue`
+  await expect
+    .poll(() => tab.evaluate(isDone), { timeout: PAGE_TIMEOUT_MS, message: xpath })
+    .toBe(true)
+  expect(await tab.evaluate('pageErrors')).toEqual([])
+}
+
+const shownFingerprint = (tab: Tab) => tab.evaluate('etcdsim.currentRun.value.fingerprint')
+
+for (const browser of OTHER_BROWSERS.filter(requireInput)) {
+  test(`${browser.name} runs a lesson and a crash in the sandbox with the same fingerprints as Node`, async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'etcdsim-'))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    const page = copyPage(folder)
+    const tab = await browser.start(folder)
+
+    // Not the first lesson, whose run Node computes when it builds the page.
+    const lesson = loadScenario('scenarios/split-brain.yaml')
+    await tab.open(`${page}#s=split-brain`)
+    await waitFor(tab, `//h1[contains(., "${lesson.title}")]`)
+    await tab.click('//button[contains(., "Next step")]')
+    await waitFor(tab, `//*[@data-testid="caption"][.="${lesson.narration.steps[0]?.text}"]`)
+    expect(await shownFingerprint(tab)).toBe(runScenario(lesson).fingerprint)
+    await waitFor(tab, '//*[@class="journal"]//time')
+    expect(await tab.evaluate(OVERFLOWING_TIMES)).toEqual([])
+
+    await tab.open(`${page}#s=sandbox:3.6:3`)
+    await waitFor(tab, '//h1[contains(., "Sandbox")]')
+    const leader = await tab.evaluate('document.querySelector(".machine.leader").dataset.testid')
+    await tab.click(`//*[@data-testid="${leader}"]//*[text()="${leader}"]`)
+    await tab.click('//*[@role="dialog"]/button[.="Crash"]')
+    await waitFor(tab, `//*[@data-testid="${leader}"][contains(@aria-description, "no power")]`)
+    const spec = (await tab.evaluate('etcdsim.runSpec.value')) as RunSpec
+    expect(spec).toMatchObject({ scenarioName: 'sandbox:3.6:3', steps: [{ crash: leader }] })
+    expect(play(spec, readLibrary())).toHaveProperty('run.fingerprint', await shownFingerprint(tab))
+  }, 300_000)
+}
