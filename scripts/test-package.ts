@@ -21,6 +21,7 @@ import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { PACKAGE_FOLDER, packageVersion } from '../src/harness/files/package.ts'
+import { omitExactTimes, readFingerprints } from '../test/support/golden.ts'
 import { findDisclosures, hasPrivateReports } from './docs/disclosures.ts'
 import { PAGES, PAGES_FOR_NODE } from './docs/followed-pages.ts'
 import { findDeadLinks } from './docs/links.ts'
@@ -158,9 +159,10 @@ function checkTimeline(project: string): void {
   const output = exec(project, 'npx', '--no', 'etcdsim')
   const golden = readFileSync(join(PACKAGE_FOLDER, 'test/golden/new-cluster.txt'), 'utf8')
   // The golden file has another footer, with the report and the commands to run next.
-  const timedRows = (text: string) => text.split(/^ checks /m)[0]?.match(/^ +\d+\.\d{3}s .*$/gm)
+  const timedRows = (text: string) => text.split(/^ checks /m)[0]?.match(/^ +\d+s .*$/gm)
   assert.match(output, /LEADER/)
-  assert.deepEqual(timedRows(output), timedRows(golden))
+  assert.deepEqual(timedRows(omitExactTimes(output)), timedRows(golden))
+  assert.match(output, new RegExp(`fingerprint +${readFingerprints().get('new-cluster')} `))
 }
 
 function checkLinks(project: string): void {

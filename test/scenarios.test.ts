@@ -5,6 +5,7 @@ import { evaluateRun, type Run } from '../src/harness/run/run.ts'
 import { renderWalkthrough } from '../src/harness/view/walk.ts'
 import { runScenario, Simulation } from '../src/index.ts'
 import { loadScenario } from '../src/node.ts'
+import { FINGERPRINTS_FILE, omitExactTimes, readFingerprints } from './support/golden.ts'
 import { longTest, sampleCases } from './support/long-suite.ts'
 
 /** Extracts the parts of a run that must be equal between equivalent runs. */
@@ -32,6 +33,8 @@ const SCENARIOS = sampleCases(builtinScenarios(), [
 ])
 const FORKED_SCENARIOS = sampleCases(SCENARIOS)
 
+const fingerprints = new Map<string, string>()
+
 describe.each(SCENARIOS)('%s', (name) => {
   const scenario = loadScenario(builtinPath(name), name)
   let received = 0
@@ -40,6 +43,7 @@ describe.each(SCENARIOS)('%s', (name) => {
       received += 1
     },
   })
+  fingerprints.set(name, run.fingerprint)
 
   // The golden walkthrough below names any known bug that the run hits.
   test('meets its expectations', () => {
@@ -52,7 +56,9 @@ describe.each(SCENARIOS)('%s', (name) => {
 
     // An ellipsis directly after the time marks a collapsed bootstrap.
     expect(diagram.filter((line) => /^ +(\d+d )?[\d:]+\.\d{3}s? +[^ …].*…/.test(line))).toEqual([])
-    await expect(`${transcript.join('\n')}\n`).toMatchFileSnapshot(`golden/${name}.txt`)
+    await expect(omitExactTimes(`${transcript.join('\n')}\n`)).toMatchFileSnapshot(
+      `golden/${name}.txt`,
+    )
   })
 
   if (FIRST_LESSONS.includes(name))
@@ -100,6 +106,16 @@ describe.each(SCENARIOS)('%s', (name) => {
   test('provides the command that reproduces the run', () => {
     expect(run.reproCommand).toBe(`etcdsim run ${name} --seed ${scenario.seed}`)
   })
+})
+
+test('the built-in scenarios have their pinned fingerprints', async () => {
+  const pinned = readFingerprints()
+  // A scenario that this suite leaves out keeps its row.
+  const rows = builtinScenarios().map(
+    (name) => `${fingerprints.get(name) ?? pinned.get(name)}  ${name}\n`,
+  )
+
+  await expect(rows.join('')).toMatchFileSnapshot(FINGERPRINTS_FILE)
 })
 
 longTest.each(['1', '4242'])(
