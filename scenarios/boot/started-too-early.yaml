@@ -2,6 +2,7 @@ title: An enabled unit starts etcd before coreos-cloudinit configures it
 description: A machine works until its first reboot. Then the whole cluster becomes unavailable.
 source: CoreOS bugs 211, 396 and 947; etcd issue 1794
 etcd-version: "0.4"
+# With other seeds, m2 may win the next election and then crash as m1 did. The narration assumes that it keeps running.
 seed: "1"
 fixed-seed: true
 start: 2014-08-10T14:00:00Z

@@ -2,6 +2,7 @@ title: A new machine joins an existing cluster with a member down
 description: A machine is added to a running cluster in which one member is down. Which peers does it need to reach?
 source: CoreOS cluster discovery, "Existing Clusters"
 etcd-version: "0.4"
+# m4 tries the registered peers in a random order. With this seed, it tries the dead m3 first.
 seed: "6"
 fixed-seed: true
 start: 2014-08-10T14:00:00Z

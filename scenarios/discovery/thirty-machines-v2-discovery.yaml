@@ -2,6 +2,7 @@ title: "An auto-scaling group in etcd 3.5: three members and 27 proxies"
 description: An auto-scaling group boots every machine with the same config. In etcd 3.5, the size stored at the discovery URL decides how many become members.
 source: Flatcar cluster discovery, "New clusters"
 etcd-version: "3.5"
+# With other seeds, the proxy may try the dead m2 first and respond late.
 seed: "1"
 fixed-seed: true
 start: 2022-08-10T14:00:00Z

@@ -2,6 +2,7 @@ title: "An auto-scaling group: nine members and 21 standbys"
 description: An auto-scaling group boots every machine with the same cloud-config. If all thirty were members, every write would need a majority (a quorum) of sixteen.
 source: CoreOS cluster discovery, "Existing Clusters"
 etcd-version: "0.4"
+# The seed decides which standby takes the free place. The expectations and the narration name m30.
 seed: "1"
 fixed-seed: true
 start: 2014-08-10T14:00:00Z

@@ -2,6 +2,7 @@ title: One invalid peer URL crashes three of four members
 description: A cluster survives the loss of a machine. Does it survive a typo in a member update?
 source: etcd 3.4.23 as measured
 etcd-version: "3.4"
+# After the restart, the first two members that crash again end the quorum. With other seeds, m1 may never learn that the entry is committed.
 seed: "1"
 fixed-seed: true
 start: 2024-08-10T14:00:00Z

@@ -235,6 +235,7 @@ steps:
       - { at: 20s, linearizable: true }
     duration: 20s
   drop-message: |
+    # The next heartbeat repairs the loss. With other seeds, it may come within 15ms.
     fixed-seed: true
     cluster: 2
     steps:
