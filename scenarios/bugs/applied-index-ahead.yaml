@@ -1,5 +1,5 @@
 title: The applied index is persisted before the data it covers
-source: injected bug applied-index-ahead, minimized with etcdsim run --shrink
+source: injected bug applied-index-ahead
 etcd-version: "3.4"
 seed: "1"
 expected-failure: [state-machine-safety, raft-promises-kept]
@@ -16,4 +16,4 @@ steps:
   - { at: 6s, start: { machine: m1, program: etcd, env: {}, flags: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, --initial-cluster=m1=http://10.10.10.1:2380, --enable-v2=true, --snapshot-count=5 ] } }
 bugs:
   - applied-index-ahead
-duration: 6.143277s
+duration: 8s

@@ -1,5 +1,5 @@
 title: A machine that reaches no registered peer bootstraps a second cluster
-source: injected bug assume-dead-means-new, minimized with etcdsim run --shrink
+source: injected bug assume-dead-means-new
 etcd-version: "0.4"
 seed: "1"
 expected-failure: [one-bootstrap-per-token, one-cluster-per-token]
@@ -21,7 +21,7 @@ machines:
             command: start
   - name: m2
     private-ipv4: 10.10.10.2
-    boot-at: 2s
+    boot-at: 3s
     user-data: |
       #cloud-config
       coreos:
@@ -33,7 +33,8 @@ machines:
           - name: etcd.service
             command: start
 steps:
-  - { at: 1s, partition: [ [ m1 ], [ m2 ] ], duration: 30s }
+  - { at: 2s, partition: [ [ m1 ], [ m2 ] ] }
 bugs:
   - assume-dead-means-new
-duration: 11.025889s
+# m2 waits for a random time between its attempts to join.
+duration: 35s

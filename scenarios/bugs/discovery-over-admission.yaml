@@ -1,5 +1,5 @@
 title: A machine that registers beyond the cluster size bootstraps a separate cluster
-source: injected bug discovery-over-admission, minimized with etcdsim run --shrink
+source: injected bug discovery-over-admission
 etcd-version: "3.4"
 seed: "1"
 expected-failure: [one-bootstrap-per-token, one-cluster-per-token, discovery-size-respected]
@@ -88,4 +88,4 @@ machines:
                   ExecStart=/usr/lib/coreos/etcd-wrapper $ETCD_OPTS --enable-v2=true --listen-peer-urls=http://${COREOS_EC2_IPV4_LOCAL}:2380 --listen-client-urls=http://0.0.0.0:2379 --initial-advertise-peer-urls=http://${COREOS_EC2_IPV4_LOCAL}:2380 --advertise-client-urls=http://${COREOS_EC2_IPV4_LOCAL}:2379 --discovery=https://discovery.etcd.io/506f6c1bc729377252232a0121247119
 bugs:
   - discovery-over-admission
-duration: 9.190299s
+duration: 12s

@@ -1,22 +1,15 @@
 title: A linearizable v3 read skips ReadIndex and returns stale data
 source: injected bug read-without-index
 etcd-version: "3.4"
-seed: "1"
 expected-failure: [linearizable, revisions-increase]
-start: 2014-08-10T00:00:00Z
-machines:
-  - { name: m1, private-ipv4: 10.10.10.1, bare: true }
-  - { name: m2, private-ipv4: 10.10.10.2, bare: true }
-  - { name: m3, private-ipv4: 10.10.10.3, bare: true }
+cluster: 3
 steps:
-  - { at: 0s, start: { machine: m1, program: etcd, env: {}, flags: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } }
-  - { at: 0s, start: { machine: m2, program: etcd, env: {}, flags: [ --name=m2, --listen-peer-urls=http://10.10.10.2:2380, --initial-advertise-peer-urls=http://10.10.10.2:2380, --listen-client-urls=http://10.10.10.2:2379, --advertise-client-urls=http://10.10.10.2:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } }
-  - { at: 0s, start: { machine: m3, program: etcd, env: {}, flags: [ --name=m3, --listen-peer-urls=http://10.10.10.3:2380, --initial-advertise-peer-urls=http://10.10.10.3:2380, --listen-client-urls=http://10.10.10.3:2379, --advertise-client-urls=http://10.10.10.3:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } }
-  - { at: 6s, partition: [ [ m1 ], [ m2, m3 ] ], duration: 4s }
-  - { at: 8s, etcdctl: { run: put owner bob, from: operator, to: m2 } }
-  - { at: 9s, etcdctl: { run: get owner, from: operator, to: m1 } }
+  - { at: 8s, isolate: leader, as: old }
+  - { at: 8s, when: { kind: raft.became-leader }, etcdctl: { run: put owner bob, from: operator, to: event-machine }, as: write }
+  # Without the bug, this read times out.
+  - { at: 8s, when: { kind: etcdctl.exited, id: write }, after: 100ms, etcdctl: { run: get owner, from: operator, to: old, timeout: 1s }, allow-failure: true }
 bugs:
   - read-without-index
 expect:
-  - { at: 11.999s, linearizable: true }
-duration: 12s
+  - { at: 18s, linearizable: true }
+duration: 18s

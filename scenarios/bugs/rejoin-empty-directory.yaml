@@ -1,5 +1,5 @@
 title: A member with a wiped disk rejoins without its votes and acknowledged entries
-source: injected bug rejoin-empty-directory, minimized with etcdsim run --shrink
+source: injected bug rejoin-empty-directory
 etcd-version: "3.4"
 seed: "1"
 expected-failure: event
@@ -68,7 +68,8 @@ machines:
                   ExecStart=
                   ExecStart=/usr/lib/coreos/etcd-wrapper $ETCD_OPTS --enable-v2=true --listen-peer-urls=http://${COREOS_EC2_IPV4_LOCAL}:2380 --listen-client-urls=http://0.0.0.0:2379 --initial-advertise-peer-urls=http://${COREOS_EC2_IPV4_LOCAL}:2380 --advertise-client-urls=http://${COREOS_EC2_IPV4_LOCAL}:2379 --discovery=https://discovery.etcd.io/506f6c1bc729377252232a0121247119
 steps:
-  - { at: 10s, crash: { machine: m3, disk: wiped }, duration: 1s }
+  # The leader remembers what this follower has acknowledged. A new leader would not.
+  - { at: 10s, crash: { machine: follower, disk: wiped }, duration: 1s }
 bugs:
   - rejoin-empty-directory
 expect:

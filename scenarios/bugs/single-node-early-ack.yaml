@@ -1,5 +1,5 @@
 title: A single-member cluster acknowledges a write before fsync
-source: injected bug single-node-early-ack, minimized with etcdsim run --shrink
+source: injected bug single-node-early-ack
 etcd-version: "3.4"
 seed: "1"
 expected-failure: [committed-entries-durable, state-machine-safety]
@@ -14,4 +14,4 @@ steps:
   - { at: 6s, start: { machine: m1, program: etcd, env: {}, flags: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, --initial-cluster=m1=http://10.10.10.1:2380, --enable-v2=true ] } }
 bugs:
   - single-node-early-ack
-duration: 8.244448s
+duration: 10s

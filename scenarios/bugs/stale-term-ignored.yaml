@@ -1,21 +1,14 @@
 title: Messages with a stale term are dropped without a response
-source: injected bug stale-term-ignored, minimized with etcdsim run --shrink
+source: injected bug stale-term-ignored
 etcd-version: "3.4"
-seed: "1"
 expected-failure: response
-start: 2014-08-10T00:00:00Z
-machines:
-  - { name: m1, private-ipv4: 10.10.10.1, bare: true }
-  - { name: m2, private-ipv4: 10.10.10.2, bare: true }
-  - { name: m3, private-ipv4: 10.10.10.3, bare: true }
+cluster: { size: 3, flags: [--enable-v2] }
 steps:
-  - { at: 0s, start: { machine: m2, program: etcd, env: {}, flags: [ --name=m2, --listen-peer-urls=http://10.10.10.2:2380, --initial-advertise-peer-urls=http://10.10.10.2:2380, --listen-client-urls=http://10.10.10.2:2379, --advertise-client-urls=http://10.10.10.2:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } }
-  - { at: 0s, start: { machine: m1, program: etcd, env: {}, flags: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } }
-  - { at: 0s, start: { machine: m3, program: etcd, env: {}, flags: [ --name=m3, --listen-peer-urls=http://10.10.10.3:2380, --initial-advertise-peer-urls=http://10.10.10.3:2380, --listen-client-urls=http://10.10.10.3:2379, --advertise-client-urls=http://10.10.10.3:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } }
-  - { at: 6s, partition: [ [ m1 ], [ m2, m3 ] ], duration: 5s }
-  - { at: 30s, curl: { url: http://10.10.10.1:2379/v2/keys/owner, from: operator, method: PUT, headers: { Content-Type: application/x-www-form-urlencoded }, body: value=bob, redirects: 3, timeout: 10s }, as: write }
+  # The follower campaigns in vain, and returns with a higher term than the leader's.
+  - { at: 8s, isolate: follower, as: returning, duration: 5s }
+  - { at: 30s, put: { key: /owner, value: bob, api: v2, to: returning, timeout: 10s }, as: write }
 bugs:
   - stale-term-ignored
 expect:
-  - { at: 44.999s, response: write, status: 201 }
-duration: 45s
+  - { at: 40s, response: write, status: 201 }
+duration: 40s

@@ -1,5 +1,5 @@
 title: Members expire keys by their local clocks, so their stores diverge
-source: injected bug ttl-uses-local-clock, minimized with etcdsim run --shrink
+source: injected bug ttl-uses-local-clock
 etcd-version: "3.4"
 seed: "1"
 expected-failure: [state-machine-safety, ttl-never-early]
@@ -13,4 +13,4 @@ steps:
   - { at: 9s, start: { machine: m3, program: etcd, env: {}, flags: [ --name=m3, --listen-peer-urls=http://10.10.10.3:2380, --initial-advertise-peer-urls=http://10.10.10.3:2380, --listen-client-urls=http://10.10.10.3:2379, --advertise-client-urls=http://10.10.10.3:2379, --initial-cluster=m3=http://10.10.10.3:2380, --enable-v2=true, --pre-vote=true ] } }
 bugs:
   - ttl-uses-local-clock
-duration: 9.136971s
+duration: 11s

@@ -1,23 +1,17 @@
 title: A member loses its vote on restart
-source: injected bug vote-not-persisted, minimized with etcdsim run --shrink
+source: injected bug vote-not-persisted
 etcd-version: "3.4"
-seed: "1"
-expected-failure: [election-safety, raft-promises-kept]
-start: 2014-08-10T00:00:00Z
+expected-failure: [election-safety, log-matching, raft-promises-kept]
+cluster: { size: 3, boot-at: [1s, never, 0s], flags: [--initial-election-tick-advance=false] }
 machines:
-  - { name: m1, private-ipv4: 10.10.10.1, bare: true }
-  - { name: m2, private-ipv4: 10.10.10.2, bare: true }
-  - { name: m3, private-ipv4: 10.10.10.3, bare: true }
+  # m3 only votes: its election timeout is longer than the run.
+  - { name: m3, etcd: { flags: [--election-timeout=50000] } }
 steps:
-  - { at: 0s, start: { machine: m2, program: etcd, env: {}, flags: [ --name=m2, --listen-peer-urls=http://10.10.10.2:2380, --initial-advertise-peer-urls=http://10.10.10.2:2380, --listen-client-urls=http://10.10.10.2:2379, --advertise-client-urls=http://10.10.10.2:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } }
-  - { at: 0s, start: { machine: m1, program: etcd, env: {}, flags: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } }
-  - { at: 200ms, start: { machine: m3, program: etcd, env: {}, flags: [ --name=m3, --listen-peer-urls=http://10.10.10.3:2380, --initial-advertise-peer-urls=http://10.10.10.3:2380, --listen-client-urls=http://10.10.10.3:2379, --advertise-client-urls=http://10.10.10.3:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } }
-  - { at: 6s, delay: { from: m1, to: m3, by: 300ms }, duration: 20s }
-  - { at: 6s, kill: m2 }
-  - { at: 7.5s, partition-oneway: { from: m1, to: "*" }, duration: 10s }
-  - { at: 7.5s, kill: m3 }
-  - { at: 7.5s, start: { machine: m3, program: etcd, env: {}, flags: [ --name=m3, --listen-peer-urls=http://10.10.10.3:2380, --initial-advertise-peer-urls=http://10.10.10.3:2380, --listen-client-urls=http://10.10.10.3:2379, --advertise-client-urls=http://10.10.10.3:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } }
-  - { at: 7.5s, start: { machine: m2, program: etcd, env: {}, flags: [ --name=m2, --listen-peer-urls=http://10.10.10.2:2380, --initial-advertise-peer-urls=http://10.10.10.2:2380, --listen-client-urls=http://10.10.10.2:2379, --advertise-client-urls=http://10.10.10.2:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } }
+  # m1 wins term 2 with the vote of m3, which is killed before it receives an entry of that term.
+  - { at: 0s, when: { kind: raft.became-leader, machine: m1 }, kill: m3 }
+  - { at: 0s, when: { kind: raft.became-leader, machine: m1 }, isolate: m1 }
+  # systemd has restarted m3 by now. m2 starts for the first time, so it also campaigns for term 2.
+  - { at: 16s, boot: m2 }
 bugs:
   - vote-not-persisted
-duration: 9.036881s
+duration: 22s

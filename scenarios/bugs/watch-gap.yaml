@@ -1,5 +1,5 @@
 title: A v2 watch with waitIndex skips past events
-source: injected bug watch-gap, minimized with etcdsim run --shrink
+source: injected bug watch-gap
 etcd-version: "3.4"
 seed: "1"
 expected-failure: v2-watch-reliable
@@ -12,4 +12,4 @@ steps:
   - { at: 6s, curl: { url: http://10.10.10.1:2379/v2/keys/watched?wait=true&recursive=true&waitIndex=4, from: operator, method: GET, redirects: 3, timeout: 10s }, as: wait, allow-failure: true }
 bugs:
   - watch-gap
-duration: 6.004571s
+duration: 7s
