@@ -27,7 +27,9 @@ export default function setup({ config, vitest }: TestProject): () => void {
   const earlier = listOutputs()
   return () => {
     rmSync(folder, { recursive: true, force: true })
-    if (vitest.state.getCountOfFailedTests() > 0) return
+    // If a test has started this Vitest, the new files may belong to other tests of the outer one.
+    const isNested = process.env.VITEST_WORKER_ID !== undefined
+    if (isNested || vitest.state.getCountOfFailedTests() > 0) return
     const added = listOutputs().filter((name) => !earlier.includes(name))
     const paths = earlier.length === 0 ? [OUTPUT_DIR] : added.map((name) => join(OUTPUT_DIR, name))
     for (const path of paths) rmSync(path, { recursive: true, force: true })
