@@ -4,7 +4,11 @@ import { createRequire } from 'node:module'
 
 export { Builder } from 'selenium-webdriver'
 
-/** The module is a folder and its types are a file, so no `import` finds both. */
-export const { DriverService }: typeof import('selenium-webdriver/remote.js') = createRequire(
-  import.meta.url,
-)('selenium-webdriver/remote')
+// These two modules have no published types.
+const require = createRequire(import.meta.url)
+
+export const findFreePort: (host: string) => Promise<number> =
+  require('selenium-webdriver/net/portprober').findFreePort
+
+export const waitForServer: (url: string, timeoutMs: number) => Promise<unknown> =
+  require('selenium-webdriver/http/util').waitForServer

@@ -12,7 +12,10 @@ import { requireInput } from '../support/required-input.ts'
 import { PAGE } from './browser.ts'
 import { OTHER_BROWSERS, PAGE_TIMEOUT_MS, type Tab } from './other-browsers.ts'
 
-/** WebKitWebDriver does not report a page's errors, so the page collects them itself. */
+/**
+ * WebKitWebDriver does not report errors, so the page collects them itself. WebKit words every
+ * exception of a local file as "Script error.".
+ */
 const COLLECT_ERRORS = `<script>
   const pageErrors = []
   addEventListener('error', ({ message }) => pageErrors.push(message))

@@ -5,7 +5,7 @@
 
 import { onTestFinished } from 'vitest'
 import { launch } from '../../scripts/tools/puppeteer.ts'
-import { Builder, DriverService } from '../../scripts/tools/selenium.ts'
+import { Builder, findFreePort, waitForServer } from '../../scripts/tools/selenium.ts'
 import { Child } from '../real/child.ts'
 import type { ExternalInput } from '../support/required-input.ts'
 import { findProgram, VIEWPORT } from './browser.ts'
@@ -70,18 +70,20 @@ async function startWebKit(home: string): Promise<Tab> {
   // WebKitGTK has no headless mode. Xvfb chooses a free display, and prints its number when ready.
   const screen = `${VIEWPORT.width}x${VIEWPORT.height}x24`
   const xvfb = new Child(['Xvfb', '-displayfd', '1', '-nolisten', 'tcp', '-screen', '0', screen])
-  // The browser exits with its display, even if it no longer answers the driver.
-  onTestFinished(async () => void (await xvfb.stop()))
+  const children = [xvfb]
+  // A browser that no longer answers exits with its display. Its processes share the server's output,
+  // so `stop` waits for them too.
+  onTestFinished(async () => void (await Promise.all(children.map((child) => child.stop()))))
   await xvfb.waitForOutput('\n')
 
-  const service = new DriverService.Builder('WebKitWebDriver')
-    .setHostname('127.0.0.1')
-    .setEnvironment({ PATH: process.env.PATH ?? '', HOME: home, DISPLAY: `:${xvfb.out.trim()}` })
-    .build()
-  onTestFinished(() => service.kill())
+  const port = await findFreePort('127.0.0.1')
+  const server = `http://127.0.0.1:${port}`
+  const env = { HOME: home, DISPLAY: `:${xvfb.out.trim()}` }
+  children.push(new Child(['WebKitWebDriver', '--host=127.0.0.1', `--port=${port}`], { env }))
+  await waitForServer(server, PAGE_TIMEOUT_MS)
   const driver = await new Builder()
     .disableEnvironmentOverrides()
-    .usingServer(await service.start())
+    .usingServer(server)
     .withCapabilities({ browserName: 'MiniBrowser', timeouts: { implicit: PAGE_TIMEOUT_MS } })
     .build()
   onTestFinished(() => driver.quit())
