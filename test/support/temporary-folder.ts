@@ -13,8 +13,9 @@ const listOutputs = (): readonly string[] => (existsSync(OUTPUT_DIR) ? readdirSy
  * Global setup: points `tmpdir()` at a new directory and removes it after all tests. In the suites
  * of test/vitest.config.ts its name has a space, to expose paths that lack quoting.
  *
- * It also removes what the tests have added to `.etcdsim/`, unless one has failed: its `Rerun`
- * command needs those files.
+ * After `npm test`, it also removes what the tests have added to `.etcdsim/`, unless one has failed:
+ * its `Rerun` command needs those files. The other suites keep theirs, because `.ci/run full` runs
+ * several of them at once.
  */
 export default function setup({ config, vitest }: TestProject): () => void {
   const prefix = config.env?.ETCDSIM_SUITE === undefined ? 'etcdsim-tests-' : 'etcdsim tests-'
@@ -29,7 +30,8 @@ export default function setup({ config, vitest }: TestProject): () => void {
     rmSync(folder, { recursive: true, force: true })
     // If a test has started this Vitest, the new files may belong to other tests of the outer one.
     const isNested = process.env.VITEST_WORKER_ID !== undefined
-    if (isNested || vitest.state.getCountOfFailedTests() > 0) return
+    const isNpmTest = config.env?.ETCDSIM_SUITE === 'default' && !isNested
+    if (!isNpmTest || vitest.state.getCountOfFailedTests() > 0) return
     const added = listOutputs().filter((name) => !earlier.includes(name))
     const paths = earlier.length === 0 ? [OUTPUT_DIR] : added.map((name) => join(OUTPUT_DIR, name))
     for (const path of paths) rmSync(path, { recursive: true, force: true })
