@@ -19,8 +19,10 @@ steps:
   - { at: 12.5s, etcdctl: { run: --user=root:secret put other 2, to: m1 }, repeat: 3, every: 100ms }
   - { at: 18s, etcdctl: { run: --user=bob:secret put owner bob, to: m1 } }
   - { at: 19s, etcdctl: { run: --user=root:secret get owner, to: m3 } }
+  # m3 has missed bob's write, so this one becomes its revision 8.
   - { at: 19.5s, etcdctl: { run: --user=root:secret put other 3, to: m1 } }
-  - { at: 20s, etcdctl: { run: --user=root:secret endpoint hashkv --rev=8, to: [m1, m3] } }
+  - { at: 20s, etcdctl: { run: --user=root:secret endpoint hashkv --rev=8, to: m1 } }
+  - { at: 20s, etcdctl: { run: --user=root:secret endpoint hashkv --rev=8, to: m3 } }
 bugs:
   - stale-permission-cache
 duration: 21s
