@@ -167,7 +167,7 @@ function readEntries(
     const keyAt = spanOf(state.source, keyNode?.range?.[0] ?? 0, keyNode?.range?.[1] ?? 0)
     const before = pairs[index - 1]?.value
     // Only a key without a colon has no node for its value.
-    if (pair.value === null && isScalar(keyNode) && isScalar(before) && before.type === 'PLAIN')
+    if (pair.value === null && isScalar(keyNode) && isUnquotedText(before))
       state.issues.push(
         commaInValue(state.source, before as Scalar.Parsed, keyNode as Scalar.Parsed),
       )
@@ -248,6 +248,9 @@ function invalidKey(source: SourceText, keyAt: YamlSpan): Issue {
     hint: 'Write a name before the colon, for example "seed: 1".',
   })
 }
+
+const isUnquotedText = (node: unknown): boolean =>
+  isScalar(node) && node.type === 'PLAIN' && node.value !== null
 
 /** In `{ text: one, two }`, YAML reads `two` as a key without a value. */
 function commaInValue(source: SourceText, value: Scalar.Parsed, rest: Scalar.Parsed): Issue {

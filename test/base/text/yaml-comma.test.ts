@@ -17,6 +17,7 @@ test.each([
 test.each([
   'a: { text: "one, two" }',
   'a: { b: 1, c: , d: null, }',
+  'a: { b: null, c }',
   'a: one, two',
   'a: [one, two]',
 ])('accepts %s', (text) => expect(listIssues(text)).toEqual([]))
