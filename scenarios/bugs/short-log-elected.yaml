@@ -13,8 +13,8 @@ steps:
   # The restart makes m3 forget its leader. Otherwise it would ignore requests for votes.
   - { at: 7s, crash: m3, duration: 1s }
   - { at: 10s, boot: m2 }
-  # As leader, m2 retries without end to overwrite m3's log. The delay keeps the trace short.
-  - { at: 10s, delay: { from: m2, to: m3, by: 100ms } }
 bugs:
   - short-log-elected
+expect:
+  - { at: 18s, healthy: false } # m1 is still down.
 duration: 18s
