@@ -19,7 +19,7 @@ export type Conclusion =
   /** The request may have taken effect, may do so later, or may never. */
   | {
       readonly kind: 'unknown'
-      /** Who stopped waiting, if the request timed out. */
+      /** The side that stopped waiting, if the request timed out. */
       readonly timeout: 'client' | 'server' | null
       /** True if nothing that was sent asks for a change, so that only the answer is unknown. */
       readonly isReadOnly: boolean
