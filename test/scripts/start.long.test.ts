@@ -87,10 +87,12 @@ fullTest('every command that npm start suggests works in a checkout that was nev
   for (const folder of ['src', 'scenarios', 'scripts/build']) {
     cpSync(join(PACKAGE_FOLDER, folder), join(root, folder), { recursive: true })
   }
+  // The suggested commands depend on these variables, which npm sets.
+  const env = { ...process.env, npm_lifecycle_event: 'start', npm_package_name: 'etcdsim' }
   const run = (args: readonly string[]) =>
-    spawnSync(process.execPath, ['scripts/start.js', ...args], { cwd: root, encoding: 'utf8' })
+    spawnSync(process.execPath, ['scripts/start.js', ...args], { cwd: root, env, encoding: 'utf8' })
   const [, suggestions = ''] = run([]).stdout.split('try next')
-  const commands = suggestions.match(/(walk|playground) .*/g) ?? []
+  const commands = suggestions.match(/(?<=npm start -- ).*/g) ?? []
   // `--save` makes the playground exit instead of serving its page.
   const save = ['--save', 'page.html']
 
