@@ -269,8 +269,9 @@ export class SearchTally {
       : [`${count} of ${formatCount(runs, 'run')} had clients that send random requests.`]
   }
 
-  /** Returns a sentence for each of the user's invariants and bugs that no run has used. */
+  /** Returns a sentence for each of the user's invariants and bugs that no run has used, unless a run has failed. */
   describeIdleExtensions(): readonly string[] {
+    if (this.failures > 0) return []
     const bugs = (this.idleBugs ?? [])
       .filter((name) => !this.unusedBugs?.some((bug) => bug.name === name))
       .map(
@@ -333,6 +334,11 @@ export class SearchTally {
           `The bug "${name}" changed no decision of the cluster in any run. ${explanation}`,
       ),
     ]
+  }
+
+  /** Like `listProblems`, for scenarios that ran as written. An unused invariant or bug counts only under `strict`. */
+  listProblemsWithoutSearch(isStrict: boolean): readonly string[] {
+    return [...this.describeUnmetProperties(), ...(isStrict ? this.describeIdleExtensions() : [])]
   }
 
   /**

@@ -179,8 +179,10 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
 }
 
 /** Returns true if warnings fail the run. */
-export const isStrictRun = (run: Simulation): boolean =>
-  run.options.strict === true || run.scenario.isStrict === true
+export const isStrictRun = (run: {
+  readonly options: { readonly strict?: boolean | undefined }
+  readonly scenario: Simulation['scenario']
+}): boolean => run.options.strict === true || run.scenario.isStrict === true
 
 /** Under generated faults a scenario's requests may fail, because unlike a test body they cannot retry. */
 function listStepFailures({ simulation, expectations, hasGeneratedFaults }: EvidenceInput) {

@@ -308,6 +308,40 @@ describe('the command', () => {
     })
   })
 
+  describe('run with a bug or an invariant that is never used', () => {
+    const IDLE_BUG = '--bug vote-not-persisted'
+    const run = (args: string) => etcdsim('run', ...args.split(' '))
+    beforeAll(() => {
+      writeFileSync('plain.yaml', 'cluster: 1\nduration: 5s\n')
+      writeFileSync('strict.yaml', 'cluster: 1\nduration: 5s\nstrict: true\n')
+      writeModule('never.mjs', 'member.removed')
+    })
+
+    longTest.each([
+      [`plain.yaml ${IDLE_BUG}`, 0],
+      [`plain.yaml ${IDLE_BUG} --strict`, 1],
+      [`strict.yaml ${IDLE_BUG}`, 1],
+      ['plain.yaml --module never.mjs', 0],
+      ['plain.yaml --module never.mjs --strict', 1],
+    ])('says so once for %s, and exits with %i', async (args, exitCode) => {
+      const { code, err } = await run(args)
+
+      expect([code, err.match(/in any run/g)?.length]).toEqual([exitCode, 1])
+    })
+
+    longTest('leaves the verdict on strict shards to merge-reports', async () => {
+      for (const shard of [1, 2]) {
+        const part = `--seeds 1..2 --shard ${shard}/2 --resume strict-${shard}.ndjson`
+        expect(await run(`strict.yaml ${IDLE_BUG} ${part}`)).toMatchObject({ code: 0 })
+      }
+
+      expect(await etcdsim('merge-reports', 'strict-1.ndjson', 'strict-2.ndjson')).toMatchObject({
+        code: 1,
+        out: expect.stringContaining('"vote-not-persisted" changed no decision'),
+      })
+    })
+  })
+
   const withBug = (hooks: string) => `export const bugs = [{ name: 'b', hooks: ${hooks} }]`
 
   test.each([

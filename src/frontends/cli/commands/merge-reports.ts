@@ -74,7 +74,9 @@ export async function mergeReportsCommand(
   const tally = new SearchTally()
   for (const run of all) tally.add(run)
   const isSearch = tally.faults.applied > 0 || all.some(({ injected }) => injected !== undefined)
-  const searchProblems = isSearch ? tally.listProblems() : tally.describeUnmetProperties()
+  const searchProblems = isSearch
+    ? tally.listProblems()
+    : tally.listProblemsWithoutSearch(all.some(({ isStrict }) => isStrict))
   const { unmetFiles } = tally
   const isInconclusive = (file: string) =>
     searchProblems.length > unmetFiles.length || unmetFiles.includes(file)

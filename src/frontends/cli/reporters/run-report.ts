@@ -39,6 +39,8 @@ export interface RunReport {
   readonly etcdVersion?: EtcdVersion | undefined
   /** The values of `--module` and `--fail-on-known-bugs`, if one was given. */
   readonly extensions?: ExtensionOptions | undefined
+  /** Present with `--strict`, or if the scenario has `strict: true`. */
+  readonly isStrict?: true
   /** With `--every-step`, the number of the fault, from 1. */
   readonly fault?: number | undefined
   /** The generated steps, in YAML. Present only if `run` cannot repeat the run from `file` and `seed`. */

@@ -9,6 +9,7 @@ import { throwIssue } from '../../../base/errors.ts'
 import type { Micros } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import { packageVersion } from '../../../harness/files/package.ts'
+import { isStrictRun } from '../../../harness/verdict/verdict.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { formatSkipped, formatWarnings, renderIssues } from '../error-handler.ts'
 import { type LoadedScenarios, openScenarios } from '../open-scenario.ts'
@@ -134,10 +135,19 @@ async function runOnce(
         )
       : null
   // A single run only warns of an unmet `sometimes`, and `strict` makes that warning a failure.
-  const isStrictRun = !isSearch && (options.strict || settings.scenarios[0]?.isStrict)
+  const isStrict =
+    !isSearch &&
+    settings.scenarios.some((scenario) => isStrictRun({ options: settings.extensions, scenario }))
   const isPartial =
-    (shard?.total ?? 1) > 1 || (seeds === undefined && plan.count === 1 && !isStrictRun)
-  const subject = createPlanSubject(plan, { pool, settings, resumeFile, shrinker, isPartial })
+    (shard?.total ?? 1) > 1 || (seeds === undefined && plan.count === 1 && !isStrict)
+  const subject = createPlanSubject(plan, {
+    pool,
+    settings,
+    resumeFile,
+    shrinker,
+    isPartial,
+    isStrict,
+  })
   const { tally, hasPassed } = await reportSearch(subject, {
     count: plan.count,
     jobs,
@@ -150,9 +160,9 @@ async function runOnce(
     reporter,
     formatCoverage: search && ((all) => (all.runs > 1 ? all.formatCoverage() : [])),
   }).finally(pool.close)
-  const idle = !isSearch && tally.failures === 0 ? tally.describeIdleExtensions() : []
-  // A shard or a single run cannot decide `sometimes`. Any other job has already failed for it.
-  const unmet = isPartial && !isSearch ? tally.describeUnmetProperties() : []
+  // What has not already failed the job is a warning.
+  const idle = !isSearch && (isPartial || !isStrict) ? tally.describeIdleExtensions() : []
+  const unmet = !isSearch && isPartial ? tally.describeUnmetProperties() : []
   for (const text of [...idle, ...unmet]) terminal.err(`warning: ${text}\n`)
   if (loaded.invalidFiles.length > 0) return 2
   return hasPassed ? 0 : 1

@@ -23,11 +23,13 @@ interface JobContext {
   readonly shrinker: FailureShrinker | null
   /** True for a shard, or one run that is repeated. Neither can tell what a whole search has tested. */
   readonly isPartial: boolean
+  /** True if the job is not a search, and has a strict run. */
+  readonly isStrict: boolean
 }
 
 export function createPlanSubject(
   plan: RunPlan,
-  { pool, settings, resumeFile, shrinker, isPartial }: JobContext,
+  { pool, settings, resumeFile, shrinker, isPartial, isStrict }: JobContext,
 ): Subject<PlannedRun, FinishedRun> {
   const points = [
     ...new Set(settings.scenarios.flatMap((one) => listCoveragePoints(one.fuzz ?? one))),
@@ -77,7 +79,7 @@ export function createPlanSubject(
     shrink: async (failed, budget) => shrinker?.shrinkAndSave(failed.run, failed, budget),
     listProblems(tally) {
       if (isPartial || tally.runs === 0) return []
-      return settings.search ? tally.listProblems() : tally.describeUnmetProperties()
+      return settings.search ? tally.listProblems() : tally.listProblemsWithoutSearch(isStrict)
     },
   }
 }

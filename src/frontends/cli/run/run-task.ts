@@ -4,6 +4,7 @@ import { checkDeterminism } from '../../../harness/run/determinism-check.ts'
 import { formatReproCommand, runWithWhatIfs } from '../../../harness/run/run.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { formatFields } from '../../../harness/scenario/serialize/assertions.ts'
+import { isStrictRun } from '../../../harness/verdict/verdict.ts'
 import { collectCoverage } from '../../../search/coverage.ts'
 import type { CaseOptions, CaseResult } from '../../../search/scenario-cases.ts'
 import { rethrowWithSeed, watchBugs } from '../../../search/tally.ts'
@@ -84,6 +85,7 @@ export function createBareReport(
     bugs,
     etcdVersion,
     ...(extensionArgs.length === 0 ? {} : { extensions }),
+    ...(isStrictRun({ options: extensions, scenario }) && { isStrict: true }),
     fault,
     ...(needsFuzz && { injected: [] }),
     verdict: 'passed',
