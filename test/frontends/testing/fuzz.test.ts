@@ -8,7 +8,7 @@ import { fuzz } from '../../../src/frontends/testing/testing.ts'
 import { CORRECT_HOOKS, type Invariant, scenario } from '../../../src/index.ts'
 import { documentFromScenario } from '../../../src/search/document.ts'
 import { shrinkScenario } from '../../../src/search/shrink/scenario.ts'
-import { longTest } from '../../support/long-suite.ts'
+import { describeLong, longTest } from '../../support/long-suite.ts'
 import { findReplayFile } from '../../support/platform.ts'
 import { etcdsim } from '../cli/run-cli.ts'
 
@@ -308,7 +308,7 @@ describe('the command', () => {
     })
   })
 
-  describe('run with a bug or an invariant that is never used', () => {
+  describeLong('run with a bug or an invariant that is never used', () => {
     const IDLE_BUG = '--bug vote-not-persisted'
     const run = (args: string) => etcdsim('run', ...args.split(' '))
     beforeAll(() => {
@@ -317,7 +317,7 @@ describe('the command', () => {
       writeModule('never.mjs', 'member.removed')
     })
 
-    longTest.each([
+    test.each([
       [`plain.yaml ${IDLE_BUG}`, 0],
       [`plain.yaml ${IDLE_BUG} --strict`, 1],
       [`strict.yaml ${IDLE_BUG}`, 1],
@@ -329,7 +329,7 @@ describe('the command', () => {
       expect([code, err.match(/in any run/g)?.length]).toEqual([exitCode, 1])
     })
 
-    longTest('leaves the verdict on strict shards to merge-reports', async () => {
+    test('leaves the verdict on strict shards to merge-reports', async () => {
       for (const shard of [1, 2]) {
         const part = `--seeds 1..2 --shard ${shard}/2 --resume strict-${shard}.ndjson`
         expect(await run(`strict.yaml ${IDLE_BUG} ${part}`)).toMatchObject({ code: 0 })
