@@ -160,7 +160,7 @@ async function runOnce(
     reporter,
     formatCoverage: search && ((all) => (all.runs > 1 ? all.formatCoverage() : [])),
   }).finally(pool.close)
-  // What has not already failed the job is a warning.
+  // Warn of unused bugs and invariants, and of unmet properties, unless they have failed the job.
   const idle = !isSearch && (isPartial || !isStrict) ? tally.describeIdleExtensions() : []
   const unmet = !isSearch && isPartial ? tally.describeUnmetProperties() : []
   for (const text of [...idle, ...unmet]) terminal.err(`warning: ${text}\n`)
