@@ -149,9 +149,15 @@ export function renewLease(lease: Lease, nowUs: number): void {
   lease.expiryUs = nowUs + lease.ttlSeconds * SECOND_US
 }
 
-/** Returns the remaining TTL, truncated to whole seconds; 0 once expired. */
+/**
+ * Returns the remaining TTL in whole seconds, truncated towards zero. It is 0 within a second of the
+ * deadline, and negative for a lease that is overdue by more.
+ *
+ * Source: etcd v3.4.23, etcdserver/v3_server.go, LeaseTimeToLive.
+ */
 export function remainingTtlSeconds({ expiryUs }: Lease, nowUs: number): number {
-  return Math.max(0, Math.trunc((expiryUs - nowUs) / SECOND_US))
+  // `|| 0` turns -0 into 0.
+  return Math.trunc((expiryUs - nowUs) / SECOND_US) || 0
 }
 
 /** Returns the leases by deadline, earliest first. Ties are in grant order. */

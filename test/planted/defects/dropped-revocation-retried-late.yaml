@@ -6,5 +6,5 @@ steps:
   - { at: 6s, etcdctl: lease grant 5 }
   - { at: 10.7s, crash: m3 }
   - { at: 10.8s, etcdctl: { run: move-leader $m3, to: m1 }, allow-failure: true }
-  - { at: 19s, boot: m3 }
-duration: 25s
+  - { at: 23s, boot: m3 }
+duration: 29s

@@ -29,10 +29,9 @@ const MAX_APPLY_BACKLOG = 5000
 
 /**
  * The leader scans for expired leases every 500 ms, so a revocation or checkpoint that is
- * `SCAN_DEADLINE_US` late is overdue. The leader retries a revocation after `RETRY_US`.
+ * `SCAN_DEADLINE_US` late is overdue. The leader retries a revocation after its request timeout.
  */
 const SCAN_DEADLINE_US = seconds(1)
-const RETRY_US = seconds(3)
 /** The longest time from applying a revocation to appending the next one of its scan. */
 const BATCH_GAP_US = ms(250)
 /**
@@ -205,14 +204,16 @@ export function allowSkippedRepeats(
   const hasStream = [...shadows.values()].some(({ calls }) =>
     calls.all().some(({ method }) => method === 'etcdserverpb.Lease/LeaseKeepAlive'),
   )
-  for (const { timers } of shadows.values())
+  for (const shadow of shadows.values()) {
+    const { timers } = shadow
     for (const [id, timer] of timers) {
       const { attemptedUs, latestUs } = timer
       if (renewals.has(id) && (hasStream || leaseRequests.get(id)?.streams !== 1))
         timers.set(id, { ...timer, latestUs: latestUs + lengthUs, checkpointUs: undefined })
-      if (attemptedUs !== undefined && lengthUs >= RETRY_US)
+      if (attemptedUs !== undefined && lengthUs >= requestTimeoutOf(shadow))
         timers.set(id, { ...(timers.get(id) ?? timer), attemptedUs: attemptedUs + lengthUs })
     }
+  }
 }
 
 /** Returns true if the leader's proposals do not reach its log now. */
@@ -236,7 +237,7 @@ export function trackDroppedRevocations(context: Context, ids: readonly string[]
   if (!dropsProposals(context)) return
   for (const id of ids) updateTimer(context, id, { attemptedUs: source.clockUs })
   if (ids.length === 0 || !hasBacklog(context)) return
-  shadow.backlogUs = source.clockUs + RETRY_US
+  shadow.backlogUs = source.clockUs + requestTimeoutOf(shadow)
   shadow.nextBatchUs = shadow.backlogUs + SCAN_DEADLINE_US
 }
 
@@ -344,7 +345,7 @@ export function checkLeaseDeadlines(context: Context): void {
     if (clockUs - checkpointUs > SCAN_DEADLINE_US && source.clockUs < earliestUs) {
       context.report('lease-expires', `the checkpoint of lease ${formatLeaseId(id)} is overdue`)
     }
-    const lateUs = clockUs - Math.max(latestUs, attemptedUs + RETRY_US, backlogUs)
+    const lateUs = clockUs - Math.max(latestUs, attemptedUs + requestTimeoutOf(shadow), backlogUs)
     if (lateUs <= SCAN_DEADLINE_US) continue
     context.report(
       'lease-expires',
@@ -465,8 +466,10 @@ function findTimeToLiveProblem(context: Context, answer: Answer): string | undef
   const lease = history.model.leases.get(id)
   // A stalled leader has no timers once it is deposed, and etcd spreads out very many deadlines.
   const timer = shadow.timers.size > MAX_TIMED_LEASES ? undefined : shadow.timers.get(id)
-  const remaining = (us: Micros) => Math.max(0, Math.floor((us - source.clockUs) / seconds(1)))
-  const [least, most] = timer ? [remaining(timer.earliestUs), remaining(timer.latestUs)] : [0, ttl]
+  const remaining = (us: Micros) => Math.trunc((us - source.clockUs) / seconds(1)) || 0
+  const [least, most] = timer
+    ? [remaining(timer.earliestUs), remaining(timer.latestUs)]
+    : [ttl, ttl]
   const difference = findDifference('LeaseTimeToLiveResponse', status, {
     id,
     // The model allows a range of TTLs. Expect the one that is closest to the actual TTL.

@@ -39,18 +39,11 @@ interface FinishedQuery {
   readonly body: string
 }
 
-/**
- * These requests use their own HTTP client, not the Raft transport's.
- *
- * Source: etcd v3.4.23, etcdserver/server.go, peerRt.
- */
-const HTTP_CLIENT = { client: 1, hasKeepAlive: true } as const
-
 export function startMemberQuery(question: Question, system: System, position = 0): MemberQuery {
   const { member, path, dialer, timeoutUs } = question
   const request = { method: 'GET', path, body: EMPTY_PEER_BODY } as const
   const peer = { url: member.peerUrls[position] ?? '', dialer }
-  const exchange = sendPeerRequest(peer, request, { ...HTTP_CLIENT, total: timeoutUs }, system)
+  const exchange = sendPeerRequest(peer, request, { total: timeoutUs }, system)
   return { kind: 'pending', member, path, dialer, timeoutUs, position, exchange, body: '' }
 }
 

@@ -108,7 +108,12 @@ export const EMPTY_PEER_BODY: PeerCall = {
 
 const memberTarget = memoize(parseRequestTarget)
 
-/** Sends a non-Raft request to one of a member's peer URLs. */
+/**
+ * Sends a non-Raft request to one of a member's peer URLs. All such requests share one HTTP client,
+ * and so its idle connections. The Raft transport and its prober have another.
+ *
+ * Source: etcd v3.4.23, etcdserver/server.go, peerRt.
+ */
 export function sendPeerRequest(
   { url, dialer }: { readonly url: string; readonly dialer: PeerDialer },
   {
@@ -117,13 +122,19 @@ export function sendPeerRequest(
     body,
     headers: own = [],
   }: Omit<HttpRequest, 'headers'> & { readonly headers?: Headers },
-  limits: Omit<Timeouts, 'dial' | 'header'>,
+  { total }: Pick<Timeouts, 'total'>,
   system: System,
 ): ExchangeId {
   const target = memberTarget(url)
   const endpoint = routeToPeer(dialer, target?.endpoint ?? { host: '', port: 0 })
   const headers: Headers = [['Host', target?.authority ?? ''], ...own]
-  const timeouts = { ...limits, dial: dialer.timeoutUs, header: NEVER }
+  const timeouts: Timeouts = {
+    total,
+    dial: dialer.timeoutUs,
+    header: NEVER,
+    client: 1,
+    hasKeepAlive: true,
+  }
   return system.request(endpoint, { method, path, headers, body }, timeouts)
 }
 

@@ -1,6 +1,6 @@
 import { formatLeaseId } from '../../../../base/text/hex-id.ts'
 import { decodeUtf8 } from '../../../../base/text/utf8.ts'
-import { type Micros, ms, NEVER, seconds } from '../../../../base/time.ts'
+import { type Micros, ms, NEVER } from '../../../../base/time.ts'
 import type { System } from '../../../../sim/host/system.ts'
 import type { Message } from '../../../api/schema.ts'
 import { ANONYMOUS } from '../../../auth/permission.ts'
@@ -20,7 +20,7 @@ import { profileOf } from '../../profile.ts'
 import type { Continuation } from '../../raft/continuation.ts'
 import { isLocked } from '../../raft/locks.ts'
 import { peekRequestId } from '../../raft/pending-requests.ts'
-import { proposeV3Request, rejectIfOverloaded } from '../../raft/propose.ts'
+import { proposeV3Request, rejectIfOverloaded, requestTimeoutUs } from '../../raft/propose.ts'
 import type { ApiMember } from '../state.ts'
 import { proposeInternal } from './propose.ts'
 import { timeToNextPeriod } from './stream.ts'
@@ -28,9 +28,8 @@ import { timeToNextPeriod } from './stream.ts'
 /** Timer for the leader's next scan for expired leases. */
 export const LEASE_EXPIRY_TIMER = 'lease-expiry'
 
-/** Source: etcd v3.4.23, lease/lessor.go, runLoop; expiredLeaseRetryInterval; leaseRevokeRate. */
+/** Source: etcd v3.4.23, lease/lessor.go, runLoop; leaseRevokeRate. */
 const SCAN_INTERVAL_US = ms(500)
-const REVOKE_RETRY_US = seconds(3)
 const MAX_REVOKES_PER_SCAN = 500
 /** Source: etcd v3.4.23, etcdserver/server.go, maxPendingRevokes. */
 const MAX_PENDING_REVOKES = 16
@@ -57,7 +56,7 @@ export function renewLeaseLocally(server: ApiMember, id: string, system: System)
   return lease.ttlSeconds
 }
 
-/** Returns a lease's remaining TTL on the primary lessor; -1 for an unknown lease. */
+/** Returns a lease's remaining TTL on the primary lessor. An unknown lease has -1 and no granted TTL. */
 export function leaseTimeToLive(
   { backend }: ApiMember,
   id: string,
@@ -91,20 +90,26 @@ export function syncLessorWithLeadership(server: ApiMember, system: System): voi
   if (isCounting && leases.isTimerStale) scheduleScan(server, system)
 }
 
-/** Returns the monotonic time from which a scan proposes to revoke a lease, or proposes that again. */
-const revocationDueUs = ({ expiryUs, foundExpiredUs }: Lease): Micros =>
-  foundExpiredUs === null ? expiryUs : foundExpiredUs + REVOKE_RETRY_US
+/**
+ * Returns the monotonic time from which a scan proposes to revoke a lease, or proposes that again.
+ * The server replaces the lessor's default retry interval of 3 s with its request timeout.
+ *
+ * Source: etcd v3.4.23, etcdserver/server.go, NewServer; measured on 3.4, 3.5 and 3.7.
+ */
+const revocationDueUs = (server: ApiMember, { expiryUs, foundExpiredUs }: Lease): Micros =>
+  foundExpiredUs === null ? expiryUs : foundExpiredUs + requestTimeoutUs(server)
 
 /**
  * Schedules the first scan after the next expiry or checkpoint. Scans are aligned to the process
  * start.
  */
-function scheduleScan({ backend, serving, calls }: ApiMember, system: System): void {
+function scheduleScan(server: ApiMember, system: System): void {
+  const { backend, serving, calls } = server
   const now = system.monotonic()
   backend.leases.isTimerStale = false
   let soonestUs = Number.POSITIVE_INFINITY
   for (const lease of backend.leases.byId.values())
-    soonestUs = Math.min(soonestUs, revocationDueUs(lease), lease.nextCheckpointUs)
+    soonestUs = Math.min(soonestUs, revocationDueUs(server, lease), lease.nextCheckpointUs)
   if (soonestUs === Number.POSITIVE_INFINITY) {
     calls.scanDueUs = NEVER
     system.clearTimer(LEASE_EXPIRY_TIMER, 0)
@@ -159,7 +164,7 @@ function scanLeases(server: ApiMember, system: System): readonly string[] {
   }
   const now: Micros = system.monotonic()
   const due = leasesByExpiry(leases)
-    .filter((lease) => lease.expiryUs <= now && revocationDueUs(lease) <= now)
+    .filter((lease) => lease.expiryUs <= now && revocationDueUs(server, lease) <= now)
     .slice(0, server.rules.limits.revokesPerScan ?? MAX_REVOKES_PER_SCAN)
   const expired = due.map(({ id }) => id)
   emitApiEvent(server, { kind: 'lease.scanned', leases: expired }, system)
