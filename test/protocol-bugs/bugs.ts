@@ -39,6 +39,10 @@ const RESTART = 'a cluster restarts without the discovery service'
 const STALE = 'a stale token never bootstraps another cluster'
 const WAITING = 'a waiting machine counts each registration once'
 const REQUEST = 'a failed request to the service only delays a machine'
+const EXPIRY = 'a key expires soon after its TTL, and not before'
+const LATEST = 'only the latest TTL of a key counts'
+const REVOKED = 'an expired lease is revoked'
+const LEASE_SURVIVES = 'a lease and its keys survive a failure'
 const JOIN_STOPS = '../planted/defects/v04-join-stops-at-dead-peer.patch'
 
 export const WITNESSES: readonly Witness[] = [
@@ -138,6 +142,104 @@ export const WITNESSES: readonly Witness[] = [
     property:
       'the quorum follows the changes of members on v3 if a new machine replaces the follower',
     patch: '../planted/defects/follower-keeps-removed-member.patch',
+    isForced: true,
+  },
+  {
+    property: `${EXPIRY} whichever member got the write, with v2 on 0.4`,
+    patch: '../planted/defects/v04-keys-expire-early.patch',
+    isForced: true,
+  },
+  {
+    property: `${EXPIRY} whichever member got the write, with v2 on 3.5`,
+    patch: '../planted/defects/v2-keys-expire-late.patch',
+    isForced: true,
+  },
+  {
+    property: `${EXPIRY} with v3 on 3.4 to 3.7 also if 40 keys`,
+    patch: '../planted/defects/scan-revokes-one-batch.patch',
+    isForced: true,
+  },
+  {
+    property: `${EXPIRY} with v2 on 0.4 also if the clocks`,
+    bug: 'ttl-uses-local-clock',
+    isForced: true,
+  },
+  {
+    property: 'a renewal restarts the TTL of a lease through the follower',
+    patch: '../planted/defects/renewal-lasts-too-long.patch',
+    isForced: true,
+  },
+  { property: `${LATEST} with v3`, bug: 'key-keeps-old-lease', isForced: true },
+  {
+    property: `${LATEST} also after a conditional write of a v2 key on 0.4`,
+    patch: 'v2-update-keeps-ttl.patch',
+    isForced: true,
+  },
+  {
+    property: 'every member reports the remaining time of a lease',
+    patch: '../planted/defects/lease-renewed-unasked.patch',
+    isForced: true,
+  },
+  {
+    property: 'a watcher sees an expiry with v3',
+    patch: '../planted/defects/synced-watcher-misses-deletion.patch',
+    isForced: true,
+  },
+  {
+    property:
+      'a v2 directory expires with its contents after the latest TTL of the directory, on 3.4',
+    patch: 'v2-directory-keeps-ttl.patch',
+    isForced: true,
+  },
+  {
+    property:
+      'the TTL of a v2 key runs on through failures on 0.4 if all members restart from their snapshot',
+    patch: 'v2-snapshot-loses-ttls.patch',
+    isForced: true,
+  },
+  {
+    property: 'the TTL of a v2 key runs on through failures on 3.4 or 3.5 if a member catches up',
+    patch: 'v2-snapshot-loses-ttls.patch',
+    isForced: true,
+  },
+  {
+    property: 'the keys of a lease go together, and the lease with them if it expires',
+    patch: 'revocation-deletes-one-by-one.patch',
+    isForced: true,
+  },
+  {
+    property: `${REVOKED} after the request timeout`,
+    patch: '../planted/defects/dropped-revocation-retried-late.patch',
+    isForced: true,
+  },
+  {
+    property: `${REVOKED} although the follower`,
+    patch: '../planted/defects/expired-lease-renewed.patch',
+    isForced: true,
+  },
+  {
+    property: `${REVOKED} and has a negative remaining time`,
+    patch: '../planted/defects/overdue-lease-reports-zero.patch',
+    isForced: true,
+  },
+  {
+    property: `${LEASE_SURVIVES} if all members lose power, and restart from their snapshot`,
+    patch: '../planted/defects/start-loses-leases.patch',
+    isForced: true,
+  },
+  {
+    property: `${LEASE_SURVIVES} if a member catches up`,
+    patch: 'recovery-detaches-keys.patch',
+    isForced: true,
+  },
+  {
+    property: `${LEASE_SURVIVES} but the TTL starts again if the leader dies`,
+    bug: 'lease-not-refreshed-on-promote',
+    isForced: true,
+  },
+  {
+    property: `${LEASE_SURVIVES} but with checkpoints, it starts from the last one since a renewal on`,
+    patch: '../planted/defects/lease-checkpoint-dropped.patch',
     isForced: true,
   },
 ]

@@ -189,6 +189,19 @@ describe('a renewal restarts the TTL', NO_TIMEOUT, () => {
       })
     })
 
+    test('and of each lease that a stream names', async () => {
+      await forAll(staticClusters(LEASE_VERSIONS), async (world) => {
+        const leases = [await grant(world, 3, ['/a']), await grant(world, 4, ['/b'])]
+        await world.advance('2s')
+
+        const body = leases.map(({ id }) => `{"ID":"${BigInt(`0x${id}`)}"}`).join('\n')
+        const url = `${world.url('follower')}/v3/lease/keepalive`
+        await world.apply({ curl: { url, method: 'POST', body } })
+
+        await expectExpiry(world, { '/a': inSeconds(3), '/b': inSeconds(4) })
+      })
+    })
+
     test('for as long as its client lives, also if the leader dies', async () => {
       await forAll(staticClusters(LEASE_VERSIONS), async (world) => {
         const [to = ''] = followersOf(world)

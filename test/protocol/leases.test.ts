@@ -240,6 +240,25 @@ describe('a lease and its keys survive a failure', NO_TIMEOUT, () => {
     })
   })
 
+  test('if a cluster is restored from a backup, even after the lease has expired', async () => {
+    await forAll(singleMembers(LEASE_VERSIONS), async (world) => {
+      const { deadline } = await grant(world, 3, ['/a'])
+      await etcdctl(world, 'snapshot save backup.db')
+      await expectExpiry(world, { '/a': deadline })
+      const peerUrl = 'http://10.10.10.1:2380'
+      const member = `--name=m1 --initial-advertise-peer-urls=${peerUrl} --initial-cluster=m1=${peerUrl}`
+      const dataDir = '--data-dir=/var/lib/restored'
+
+      await world.apply({
+        etcdutl: { run: `snapshot restore backup.db ${dataDir} ${member}`, from: 'm1' },
+      })
+      await world.apply({ reboot: { machine: 'm1', flags: [dataDir] } })
+      await world.eventually({ event: { kind: 'raft.became-leader' } })
+
+      await expectExpiry(world, { '/a': inSeconds(3 + ELECTION_TIMEOUT_SECONDS) })
+    })
+  })
+
   test.each<[string, Step]>([
     ['dies', { crash: 'leader' }],
     ['shuts down', { stop: 'leader' }],
@@ -271,24 +290,48 @@ describe('a lease and its keys survive a failure', NO_TIMEOUT, () => {
     })
   })
 
-  test.each([
-    ['3.5', '--experimental-enable-lease-checkpoint'],
-    ['3.7', '--feature-gates=LeaseCheckpoint=true'],
-  ])('but with checkpoints on %s, from the last one since a renewal', async (version, flag) => {
-    const scenarios = staticClusters(version, { flags: [flag] }).map((scenario) => ({
-      ...scenario,
-      limits: { 'lease-checkpoint-seconds': 4 },
-    }))
+  describe('but with checkpoints, it starts from the last one since a renewal', () => {
+    const withCheckpoints = (version: string, flag: string, size: number) =>
+      staticClusters(version, { min: size, max: size, flags: [flag] }).map((scenario) => ({
+        ...scenario,
+        limits: { 'lease-checkpoint-seconds': 4 },
+      }))
 
-    await forAll(scenarios, async (world) => {
+    /** Leaves two leases of 10 s, of which that of /a has a checkpoint with 6 s left. */
+    async function awaitCheckpoint(world: World) {
       await grant(world, 10, ['/a'])
       const { id } = await grant(world, 10, ['/renewed'])
       await world.advance('6s')
       await etcdctl(world, `lease keep-alive --once ${id}`)
+      await world.advance('500ms')
+    }
 
-      const deadline = await moveLeader(world, followersOf(world)[0] ?? '', 10)
+    test('on a new leader of 3.5', async () => {
+      await forAll(
+        withCheckpoints('3.5', '--experimental-enable-lease-checkpoint', 3),
+        async (world) => {
+          await awaitCheckpoint(world)
 
-      await expectExpiry(world, { '/a': deadline - 4000, '/renewed': deadline })
+          const deadline = await moveLeader(world, followersOf(world)[0] ?? '', 10)
+
+          await expectExpiry(world, { '/a': deadline - 4000, '/renewed': deadline })
+        },
+      )
+    })
+
+    test('after a restart of 3.7', async () => {
+      await forAll(
+        withCheckpoints('3.7', '--feature-gates=LeaseCheckpoint=true', 1),
+        async (world) => {
+          await awaitCheckpoint(world)
+
+          await world.apply({ reboot: 'm1' })
+          await world.eventually({ event: { kind: 'raft.became-leader' } })
+
+          const deadline = inSeconds(10 + ELECTION_TIMEOUT_SECONDS)
+          await expectExpiry(world, { '/a': deadline - 4000, '/renewed': deadline })
+        },
+      )
     })
   })
 })
