@@ -31,7 +31,7 @@ verdict is in bold. \`etcdsim walk NAME --explain\` prints the walkthrough that 
 const PROMISES_INTRODUCTION = `## Properties and exceptions
 
 An experiment has one cluster and no generated faults. \`test/protocol/\`, which the package includes, checks each of these promises on generated clusters and faults,
-and has a test of each exception. The functions that the last column names are those of etcd 0.4.9.`
+and has a test of each exception. Those without a claim go beyond the guides, for example to the TTL of a user's key. The functions that the last column names are those of etcd 0.4.9.`
 
 const EXPERIMENTS_INTRODUCTION = `## Experiments
 

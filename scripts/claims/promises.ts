@@ -109,6 +109,38 @@ export const PROMISES: readonly ProtocolPromise[] = [
     exception: 'Those of v2 and v3 discovery have no TTL (as recorded from real etcd)',
   },
   {
+    title: 'a key expires soon after its TTL, and not before',
+    file: 'key-ttls',
+    topics: [],
+    exception:
+      "Faults delay it, and no key expires without a quorum (seen on real 3.5.30). A v2 key expires early if the leader's clock jumps ahead. A lease lasts at least 1.5 election timeouts",
+  },
+  {
+    title: 'a renewal restarts the TTL',
+    file: 'key-ttls',
+    topics: [],
+    exception: 'A write to a key does not renew its lease',
+  },
+  { title: 'only the latest TTL of a key counts', file: 'key-ttls', topics: [] },
+  { title: 'every member reports the remaining time', file: 'key-ttls', topics: [] },
+  { title: 'a watcher sees an expiry', file: 'key-ttls', topics: [] },
+  {
+    title: 'a v2 directory expires with its contents',
+    file: 'key-ttls',
+    topics: [],
+    exception: 'etcd 3.5 cannot change the TTL of a directory',
+  },
+  { title: 'the TTL of a v2 key runs on through failures', file: 'key-ttls', topics: [] },
+  { title: 'the keys of a lease go together, and the lease with them', file: 'leases', topics: [] },
+  { title: 'an expired lease is revoked', file: 'leases', topics: [] },
+  {
+    title: 'a lease and its keys survive a failure',
+    file: 'leases',
+    topics: [],
+    exception:
+      'Each new leader starts the TTL again, or resumes it from a checkpoint, and adds an election timeout (without checkpoints, seen on real 3.5.30)',
+  },
+  {
     title: 'a minority never commits',
     file: 'partitions',
     topics: [],

@@ -177,7 +177,7 @@ export const WITNESSES: readonly Witness[] = [
   },
   {
     property: 'every member reports the remaining time of a lease',
-    patch: '../planted/defects/lease-renewed-unasked.patch',
+    patch: 'remaining-time-rounded-up.patch',
     isForced: true,
   },
   {

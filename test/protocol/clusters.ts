@@ -5,6 +5,8 @@
 //   v2   The first `size` machines that register under the token bootstrap together (etcd 3.4 to 3.6).
 //   v3   Like v2, with a registry in the v3 store of another etcd cluster (etcd 3.6 and later).
 //
+// key-ttls.test.ts and leases.test.ts add the promises of a user's key with a TTL. See expiry.ts.
+//
 // `check` injects faults while a test's body runs, until the body applies `stop-faults`. In a body,
 // `world.machines` are the machines that have booted, and `world.members` the committed member list. A
 // function of the cluster gets `members`, the running etcd processes, each with what it believes.

@@ -75,15 +75,24 @@ describe('the keys of a lease go together, and the lease with them', NO_TIMEOUT,
     })
   })
 
-  test('also with authentication and a NOSPACE alarm', async () => {
+  test('also with authentication', async () => {
     await forAll(singleMembers(LEASE_VERSIONS), async (world) => {
-      const { deadline } = await grant(world, 5, ['/a'])
+      const { deadline } = await grant(world, 3, ['/a'])
+
+      await etcdctl(world, 'user add root:secret')
+      await etcdctl(world, 'auth enable')
+
+      await expectExpiry(world, { '/a': deadline })
+    })
+  })
+
+  test('also if an alarm forbids writes', async () => {
+    await forAll(singleMembers(LEASE_VERSIONS), async (world) => {
+      const { deadline } = await grant(world, 3, ['/a'])
 
       const url = `${world.url('m1')}/v3/maintenance/alarm`
       const body = JSON.stringify({ action: 'ACTIVATE', alarm: 'NOSPACE', memberID: '1' })
       await world.apply({ curl: { url, method: 'POST', body } })
-      await etcdctl(world, 'user add root:secret')
-      await etcdctl(world, 'auth enable')
 
       await expectExpiry(world, { '/a': deadline })
     })
@@ -112,23 +121,41 @@ describe('the keys of a lease go together, and the lease with them', NO_TIMEOUT,
 })
 
 describe('an expired lease is revoked', NO_TIMEOUT, () => {
+  /**
+   * Lets the lease of /a expire while the leader tries to hand over to a dead member, which makes it
+   * drop all proposals for an election timeout. Returns the members that still run.
+   */
+  async function loseRevocation(world: World) {
+    const [dead = '', follower = ''] = followersOf(world)
+    await world.apply({ crash: dead })
+    await grant(world, 2, ['/a'])
+    await world.advance('1750ms')
+    await world.apply({
+      etcdctl: { run: `move-leader $${dead}`, to: 'leader', timeout: '100ms' },
+      'allow-failure': true,
+    })
+    await world.eventually({ event: { kind: 'lease.expired' } })
+    return [world.leader ?? '', follower] as const
+  }
+
   test('after the request timeout, if the first revocation is lost', async () => {
     await forAll(staticClusters(LEASE_VERSIONS), async (world) => {
-      const [dead = ''] = followersOf(world)
-      const on = world.machines.filter((machine) => machine !== dead)
-      await world.apply({ crash: dead })
-      await grant(world, 2, ['/a'])
-      await world.advance('1750ms')
-
-      // The leader drops all proposals for the election timeout in which it tries to hand over.
-      await world.apply({
-        etcdctl: { run: `move-leader $${dead}`, to: 'leader', timeout: '100ms' },
-        'allow-failure': true,
-      })
-      await world.eventually({ event: { kind: 'lease.expired' } })
+      const running = await loseRevocation(world)
 
       // The request timeout is 5 s and two election timeouts.
-      await expectExpiry(world, { '/a': inSeconds(7) }, on)
+      await expectExpiry(world, { '/a': inSeconds(7) }, running)
+    })
+  })
+
+  test('or after a new TTL, if its leader is then elected again', async () => {
+    await forAll(staticClusters(LEASE_VERSIONS), async (world) => {
+      const [leader, follower] = await loseRevocation(world)
+      await world.advance('1s')
+
+      await moveLeader(world, follower, 2)
+      const deadline = await moveLeader(world, leader, 2)
+
+      await expectExpiry(world, { '/a': deadline }, [leader, follower])
     })
   })
 
