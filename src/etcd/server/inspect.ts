@@ -1,6 +1,11 @@
 import { formatLeaseId } from '../../base/text/hex-id.ts'
-import { NEVER } from '../../base/time.ts'
-import { type ListedMember, type MemberView, NO_MEMBER } from '../../sim/host/member-view.ts'
+import { NEVER, seconds } from '../../base/time.ts'
+import {
+  type ListedMember,
+  type MemberView,
+  NO_MEMBER,
+  type RunningTtl,
+} from '../../sim/host/member-view.ts'
 import { indexAfterRevision } from '../mvcc/compaction.ts'
 import { countKeys, keyAt } from '../mvcc/range.ts'
 import { isHidden } from '../v2store/path.ts'
@@ -52,6 +57,25 @@ const toListedMember = ({ name, peerUrls, clientUrls }: Member): ListedMember =>
   clientUrl: clientUrls[0] ?? '',
 })
 
+function listTtls({ store, backend: { leases }, config }: Server): readonly RunningTtl[] {
+  const keys = store.expiries.entries.map(
+    ({ path, expirationUs }): RunningTtl => ({
+      kind: 'v2-key',
+      name: path,
+      deadlineUs: expirationUs,
+    }),
+  )
+  const timed = (leases.isPrimary ? [...leases.byId.values()] : []).map(
+    ({ id, expiryUs, ttlSeconds }): RunningTtl => ({
+      kind: 'lease',
+      name: id,
+      deadlineUs: expiryUs,
+      restartUs: seconds(ttlSeconds) + config.tickUs * config.electionTicks,
+    }),
+  )
+  return [...keys, ...timed]
+}
+
 function inspectServer(server: Server): MemberView {
   const { raft, store, backend, driver, membership, config, applied } = server
   const leaderId = toMemberId(membership, raft.leader)
@@ -83,6 +107,7 @@ function inspectServer(server: Server): MemberView {
           : undefined,
     isRaftStopped: isRaftStopped(server),
     nextExpiry: store.expiries.entries[0],
+    ttls: () => listTtls(server),
     // The dial timeout of a peer is longer than the election timeout.
     timeouts: { dialUs: NEVER, electionUs: config.tickUs * config.electionTicks },
     term: raft.term,

@@ -1,5 +1,6 @@
-// Compares the outcomes of a simulated and a real run. IDs, times and other values that also vary
-// between two real runs are masked first, unless the scenario itself wrote them.
+// Compares the outcomes of a simulated and a real run. IDs, dates and other values that also vary
+// between two real runs are masked first, unless the scenario itself wrote them. Durations and the
+// remaining times of TTLs are compared within a margin.
 
 import { unescape as decodeQuery } from 'node:querystring'
 import { readOutput } from '../../analysis/requests/outcome.ts'
@@ -9,10 +10,14 @@ import { lacksVersionTimeout } from '../../etcd/server/profile.ts'
 import type { Response } from './clients.ts'
 import { findExitReason } from './exit-reason.ts'
 import { formatTime, type Plan, type PlannedRequest, type Subject } from './plan.ts'
+import { alignRemainingTimes, insertZeroTimes } from './remaining-times.ts'
 import type { Measurement, RealRun } from './replay.ts'
+import { listDeadlines } from './ttl-drift.ts'
 
 /** Durations that are closer together agree. An election with a split vote can take this much longer. */
 const TOLERANCE_US = seconds(3)
+
+const isTolerated = (differenceUs: Micros): boolean => Math.abs(differenceUs) < TOLERANCE_US
 
 interface Outcomes {
   readonly kind: 'outcome'
@@ -66,11 +71,12 @@ export function compare(plan: Plan, run: RealRun, variant: Plan = plan): readonl
   const outcomes = responses.map(([subject, real]): Row => {
     const counterpart = others.get(subject.key) ?? subject
     const simulated = simulatedResponse(counterpart)
+    const realText = describe(subject, real, mask)
     return {
       label: subject.label,
       at: subject.endedAt ?? plan.endsAt,
-      simulated: describe(subject, simulated, mask),
-      real: describe(subject, real, mask),
+      simulated: alignRemainingTimes(describe(subject, simulated, mask), realText, isTolerated),
+      real: realText,
       values: { kind: 'outcome', simulated, real },
       subject: counterpart,
       caveat: subject.race ?? real.caveat ?? describeBlockedExit(subject, plan, run),
@@ -85,6 +91,28 @@ export function compare(plan: Plan, run: RealRun, variant: Plan = plan): readonl
     return differs(planned) || differs(row) ? row : []
   })
   return [...outcomes, ...durations].sort((a, b) => a.at - b.at)
+}
+
+/**
+ * Returns a caveat if the replay's own waits or transfers of leadership can explain why the response in a
+ * row differs: they have changed a remaining time by that much, or this or an earlier request has met a
+ * TTL that had run out in only one of the runs.
+ */
+export function describeTtlDrift(row: Row, plan: Plan, run: RealRun): string | undefined {
+  if (row.subject?.kind !== 'request') return undefined
+  const deadlinesAt = (at: SimTime) => listDeadlines(plan.countdowns, run.interventions, at)
+  const cause = 'confirm has delayed the steps or moved the leadership while a TTL was running'
+  const shifts = deadlinesAt(row.at).map(({ simulated, real }) => real - simulated)
+  const isShift = (differenceUs: Micros) => shifts.some((us) => isTolerated(differenceUs - us))
+  if (alignRemainingTimes(row.simulated, row.real, isShift) === row.real) return cause
+  const divergedAt = plan.subjects
+    .flatMap(({ kind, startedAt, endedAt = plan.endsAt }) =>
+      kind === 'request' ? [startedAt, endedAt] : [],
+    )
+    .filter((at) => at <= row.at)
+    .find((at) => deadlinesAt(at).some(({ simulated, real }) => at < simulated !== at < real))
+  if (divergedAt === undefined) return undefined
+  return `${cause}, so that at ${formatTime(divergedAt)} it had run out in only one of the runs`
 }
 
 /**
@@ -128,7 +156,7 @@ function compareDuration(
   return {
     label: labels[kind],
     at,
-    simulated: Math.abs(tookUs - simulatedUs) < TOLERANCE_US ? real : simulated,
+    simulated: isTolerated(tookUs - simulatedUs) ? real : simulated,
     real,
     values: {
       kind,
@@ -153,7 +181,7 @@ function describe(subject: Subject, { status, text }: Response, mask: Mask): str
     if (typeof status === 'string') return `ended by ${status}`
     return status === 0 ? 'exit code 0' : `exit code ${status}: ${mask(findExitReason(text))}`
   }
-  const output = normalize(subject, mask(decodeLeaseKeys(text)))
+  const output = normalize(subject, mask(insertZeroTimes(decodeLeaseKeys(text))))
   // A client that was interrupted, or whose machine lost power, has no exit code to compare.
   if (typeof status === 'string')
     return [/^SIG|running/.test(status) ? 'unfinished' : status, output].join('\n').trim()
@@ -183,9 +211,8 @@ const REPLACEMENTS: readonly (readonly [RegExp, string])[] = [
   // IDs of members, clusters and leases, which can depend on the time.
   [/ *\b(?=\d*[a-f])[0-9a-f]{13,16}\b| *\b\d{13,20}\b/g, ' ID'],
   [/(took =|\]\. took) \S+/g, '$1 TIME'],
-  [/remaining\(\d+s\)/g, 'remaining(TIME)'],
   [/"(expiration|startTime|uptime)":"[^"]*"/g, '"$1":TIME'],
-  [/"(ttl|raft_term|raftTerm|raftIndex|raftAppliedIndex|hash)":"?\d+"?/g, '"$1":N'],
+  [/"(raft_term|raftTerm|raftIndex|raftAppliedIndex|hash)":"?\d+"?/g, '"$1":N'],
   // Upstream's gateway repeats the message of an error, and Debian's build of 3.5 does not.
   [/"error":("(?:[^"\\]|\\.)*"),(?=.*"message":\1)/g, ''],
   // The usage of etcdctl, which the simulator abridges.

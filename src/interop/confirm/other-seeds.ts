@@ -7,7 +7,7 @@
 
 import { type SimTime, seconds } from '../../base/time.ts'
 import { MAX_RACING_ENDPOINTS } from '../../etcd/etcdctl/process-io.ts'
-import { compare, differs, type Row } from './compare.ts'
+import { compare, describeTtlDrift, differs, type Row } from './compare.ts'
 import { isUnlisted, nameDepartures } from './departures.ts'
 import { createPlan, type Plan } from './plan.ts'
 import type { RealRun } from './replay.ts'
@@ -121,6 +121,8 @@ export function explainRun(plan: Plan, run: RealRun): readonly Row[] {
     : closest
   const first = best.rows.find(isUnlisted)
   return best.rows.map((row) => {
+    const drift = isUnlisted(row) ? describeTtlDrift(row, plan, run) : undefined
+    if (drift !== undefined) return { ...row, caveat: row.caveat ?? drift }
     if (row === first && row.caveat === undefined && dependsOnEndpoint(plan, run, best, row))
       return { ...row, caveat: 'the outcome depends on which endpoint etcdctl chooses' }
     const original = planned.rows.find(({ label, at }) => label === row.label && at === row.at)

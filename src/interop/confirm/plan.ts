@@ -47,6 +47,7 @@ import {
   simulateProbes,
 } from './probes.ts'
 import { type DiskOperation, movesWal, SlowDiskPlanner } from './slow-disk-plan.ts'
+import { type Countdown, Countdowns } from './ttl-drift.ts'
 
 /** Events that are closer together than this can happen in either order on a real host. */
 const RESOLUTION_US = ms(100)
@@ -160,6 +161,7 @@ export interface Plan {
   readonly operations: readonly (Operation & { readonly at: SimTime })[]
   /** In the order in which they ended in the simulated run. Those that did not end come last. */
   readonly subjects: readonly Subject[]
+  readonly countdowns: readonly Countdown[]
 }
 
 /** Why a scenario cannot run on real etcd. */
@@ -253,6 +255,7 @@ class Planner {
   /** When the real cluster must have the leader of the last simulated election, even if no step follows. */
   private leaderDueAt = NEVER
   private readonly disks = new SlowDiskPlanner()
+  private readonly countdowns = new Countdowns()
 
   constructor(simulation: Simulation) {
     this.simulation = this.observe(simulation)
@@ -315,6 +318,7 @@ class Planner {
       names,
       operations,
       subjects,
+      countdowns: this.countdowns.all,
     }
   }
 
@@ -353,6 +357,7 @@ class Planner {
     if (rules.join() !== this.lastRules)
       this.pending.splice(position, 0, { kind: 'network', rules })
     this.operations.push(...this.pending.map((operation) => ({ ...operation, at })))
+    this.countdowns.sample(this.simulation)
     this.lastRules = rules.join()
     this.pending = []
     this.mayHaveChangedFaults = false
@@ -397,6 +402,7 @@ class Planner {
     const requests: PlannedRequest[] = []
     const atDeadline = () => {
       const outcomes = sample()
+      this.countdowns.sample(this.simulation)
       for (const expectation of due) this.noteSkipped(expectation, outcomes)
       if (at < endsAt) requests.push(...[...outcomes.values()].flatMap((one) => this.addProbe(one)))
     }
@@ -548,6 +554,10 @@ class Planner {
         return
       case 'raft.became-leader':
         if (!isDiscoveryHost(machine)) this.onElection()
+        return
+      case 'lease.extended':
+        // Moving the real leadership restarts the leases again, so it cannot wait for the next step.
+        this.leaderDueAt = t + ELECTION_SPREAD_US
         return
       case 'machine.crashed':
       case 'machine.powered-off':

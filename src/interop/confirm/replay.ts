@@ -34,6 +34,7 @@ import {
 import { type Command, ignoreFileError, Sandbox, type SandboxProcess } from './sandbox.ts'
 import { SlowDisk } from './slow-disk.ts'
 import type { SlowDiskFault } from './slow-disk-plan.ts'
+import type { Intervention } from './ttl-drift.ts'
 
 /** How long the replay waits for something that has already happened in the simulated run. */
 const WAIT_TIMEOUT_MS = 15_000
@@ -77,6 +78,8 @@ export interface RealRun {
   readonly deposed: ReadonlySet<Subject>
   /** The real ID of each lease and added member, by its simulated ID. */
   readonly ids: ReadonlyMap<string, string>
+  /** In the order of time. */
+  readonly interventions: readonly Intervention[]
 }
 
 /** @throws {SimError} CONFIRM_NO_SANDBOX, CONFIRM_NO_ETCD. */
@@ -162,6 +165,7 @@ class Replay {
   private readonly stalls: Stalls
   private readonly measurements: Measurement[] = []
   private readonly deposed = new Set<Subject>()
+  private readonly interventions: Intervention[] = []
   /** The wall-clock times at which each subject started, became ready and ended. */
   private readonly timesMs = {
     start: new Map<Subject, number>(),
@@ -195,7 +199,10 @@ class Replay {
       this.options.onProgress?.(operation.at)
       await this.perform(operation)
       if (this.clientError !== undefined) throw this.clientError
-      originMs = Math.max(originMs, performance.now() - operation.at / 1000)
+      const delayMs = performance.now() - dueMs
+      if (delayMs <= 0) continue
+      originMs += delayMs
+      this.interventions.push({ kind: 'delay', at: operation.at, lengthUs: 1000 * delayMs })
     }
     const responses = new Map<Subject, Response>()
     for (const subject of this.plan.subjects) {
@@ -219,6 +226,7 @@ class Replay {
       measurements: this.measurements,
       deposed: this.deposed,
       ids: this.clients.ids,
+      interventions: this.interventions,
     }
   }
 
@@ -488,6 +496,7 @@ class Replay {
     const current = findLeader()
     const target = listStates().find(({ host }) => host === leader)
     if (current !== undefined && target !== undefined && current.host !== leader) {
+      this.interventions.push({ kind: 'move-leader', at })
       const args = [`--endpoints=${members.get(current.host)}`, 'move-leader', target.id]
       await this.sandbox.start(current.host, {
         program: `${current.subject.version}/etcdctl`,

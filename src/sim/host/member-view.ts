@@ -64,6 +64,15 @@ export interface MemberTimeouts {
   readonly electionUs: number
 }
 
+/**
+ * A TTL that is counting down. The deadline of a v2 key is on the wall clock, and that of a lease on
+ * the member's monotonic clock. `restartUs` is the time that a new leader would give the lease.
+ */
+export type RunningTtl = { readonly name: string; readonly deadlineUs: number } & (
+  | { readonly kind: 'v2-key' }
+  | { readonly kind: 'lease'; readonly restartUs: number }
+)
+
 /** A read-only view of a running etcd member, for expectations and tests. */
 export interface MemberView {
   /** The member name (`ETCD_NAME`). */
@@ -136,6 +145,12 @@ export interface MemberView {
    * @internal
    */
   readonly nextExpiry?: { readonly path: string; readonly expirationUs: number } | undefined
+  /**
+   * 3.x only: returns the TTLs of the v2 keys and, on the leader, those of the leases.
+   *
+   * @internal
+   */
+  readonly ttls?: () => readonly RunningTtl[]
   /**
    * 0.4 only: returns the cluster's settings. The remove delay is in seconds.
    *

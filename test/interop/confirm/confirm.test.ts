@@ -30,6 +30,7 @@ const EMPTY_RUN: RealRun = {
   measurements: [],
   deposed: new Set(),
   ids: new Map(),
+  interventions: [],
 }
 
 /** Returns a real run in which the first request with `label` in its label printed a text. */

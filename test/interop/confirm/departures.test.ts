@@ -32,6 +32,7 @@ const planOf = (...subjects: Subject[]): Plan => ({
   hosts: [],
   names: new Map([['m1', 1]]),
   operations: [],
+  countdowns: [],
   subjects,
   scenario: BASE,
 })
