@@ -356,7 +356,7 @@ describe('a leader change', () => {
     expect(runLeaderChange(() => true)).toMatchObject({
       kind: 'violated',
       message: expect.stringMatching(
-        /^GET .*at 17.507s\) took effect at index 7, before PUT .*at 12.500s\), which had completed/,
+        /^GET .*at 17.505s\) took effect at index 7, before PUT .*at 12.500s\), which had completed/,
       ),
     })
   })
