@@ -411,6 +411,9 @@ describe('the TTL of a v2 key runs on through failures', NO_TIMEOUT, () => {
         await world.apply({ crash: 'leader' })
 
         await expectExpiry(world, { '/a': deadline }, followers)
+        await world.apply({ heal: true })
+        await world.eventually({ store: { '/a': null }, on: world.machines })
+        await world.eventually({ healthy: true })
       })
     })
 

@@ -299,6 +299,9 @@ describe('a lease and its keys survive a failure', NO_TIMEOUT, () => {
       await world.eventually({ event: { kind: 'raft.became-leader' } })
 
       await expectExpiry(world, { '/a': inSeconds(4 + ELECTION_TIMEOUT_SECONDS) }, followers)
+      await world.apply({ heal: true })
+      await world.eventually({ store: { '/a': null }, on: world.machines })
+      await world.eventually({ healthy: true })
     })
   })
 
