@@ -47,19 +47,28 @@ narration:
     text: A worker writes its name to /job, attached to a lease with a TTL (time to live) of ten seconds. The worker must keep renewing the lease.
     when: { kind: process.started, machine: m1, program: etcd }
     collapse: true
+    show: [requests, ttls]
   - step: 2
     text: The worker's machine fails. In ten seconds another worker should be able to take over the job.
     when: { kind: action.applied, action.kind: crash, action.machine: worker }
+    show: [ttls]
   - step: 3
     text: Six seconds later the leader fails too, and a new leader is elected.
     when: { kind: action.applied, action.kind: crash, action.machine: m1 }
+    show: [ttls]
     clauses:
       - { text: a new leader is elected, when: { kind: raft.became-leader } }
   - step: 4
-    text: The new leader does not know how much of the TTL has elapsed. It resets the lease to its full ten seconds.
-    when: { kind: action.applied, action.id: still }
+    text: The new leader does not know how much of the TTL has elapsed. It restarts the full ten seconds, and adds an election timeout.
+    when: { kind: lease.extended }
+    show: [requests, ttls]
+    clauses:
+      - { text: restarts the full ten seconds }
   - step: 5
     text: So /job is deleted more than seventeen seconds after the failure, instead of ten.
-    when: { kind: etcdctl.output, id: wait, text: { contains: DELETE } }
+    when: { kind: lease.expired }
+    show: [requests, ttls]
+    clauses:
+      - { text: /job is deleted, when: { kind: etcdctl.output, id: wait, text: { contains: DELETE } } }
 takeaway: By the leader's clock, a lease lasts at least its TTL. By default, each leader change restarts the TTL, so it can last much longer.
 duration: 42s

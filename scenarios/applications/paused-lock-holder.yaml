@@ -61,12 +61,15 @@ narration:
     text: Clients A and B both update /report under a lock. A holds the lock.
     when: { kind: process.started, machine: m1, program: etcd }
     collapse: true
+    show: [requests, ttls]
   - step: 2
     text: A's machine is paused for ten seconds, as can happen when a virtual machine is migrated.
     when: { kind: machine.paused, machine: A }
+    show: [ttls]
   - step: 3
     text: A cannot renew its lease, so the lease expires. B acquires the lock and updates the report.
     when: { kind: lease.expired }
+    show: [requests, ttls]
     clauses:
       - { text: B acquires the lock, when: { kind: etcdctl.output, id: b1 } }
   - step: 4

@@ -50,12 +50,19 @@ narration:
     text: Clients A and B compete for the lock. A wins, and holds it as long as it renews its five-second lease. B waits.
     when: { kind: process.started, machine: m1, program: etcd }
     collapse: true
+    show: [requests, ttls]
   - step: 2
     text: A is connected to m2, which a network partition isolates. A's keep-alives no longer reach the etcd leader.
     when: { kind: action.applied, action.kind: partition }
+    show: [ttls]
+    clauses:
+      - { text: a network partition isolates }
   - step: 3
     text: The lease expires, and B acquires the lock. etcd cannot notify A, so both are active until A's own timer detects the expiry.
-    when: { kind: etcdctl.output, id: b-leads }
+    when: { kind: lease.expired }
+    show: [requests, ttls]
+    clauses:
+      - { text: B acquires the lock, when: { kind: etcdctl.output, id: b-leads } }
   - step: 4
     text: A stops, slightly too late.
     when: { kind: etcdctl.exited, id: a-leads }

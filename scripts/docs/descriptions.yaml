@@ -86,6 +86,7 @@ events:
   lease.extended: A new leader restarted the countdown of a lease.
   lease.granted: A member applied the grant of a lease.
   lease.expired: The leader found that a lease has expired, and proposed to revoke it.
+  lease.revoked: A member applied the revocation of a lease, after its expiry or at a client's request, and deleted its keys.
   client.requested: The step `id` sent a request. A v3 `put`, `get`, `delete` or `watch` has `etcdctl.started` instead.
   client.head: The step `id` received the status and headers of a streamed response.
   client.chunk: The step `id` received a part of a streamed response.

@@ -1,5 +1,10 @@
 import type { SimTime } from '../base/time.ts'
-import type { RaftEntryView, RaftMessageView, RaftStatus } from '../sim/host/raft-view.ts'
+import type {
+  LeaseView,
+  RaftEntryView,
+  RaftMessageView,
+  RaftStatus,
+} from '../sim/host/raft-view.ts'
 import type { PacketFate } from '../sim/network/packet.ts'
 
 /** The member states and Raft messages that a `RaftObserver` has recorded, as plain data. */
@@ -20,6 +25,11 @@ export interface LogItem extends RaftEntryView {
   readonly last: number
 }
 
+export interface ObservedLease extends Omit<LeaseView, 'expiryUs'> {
+  /** The deadline in virtual time. Null unless the member leads. */
+  readonly expiresAt: SimTime | null
+}
+
 /** The state of a member from time `t` until its next recorded state. */
 export interface ObservedMember extends RaftStatus {
   readonly t: SimTime
@@ -36,6 +46,8 @@ export interface ObservedMember extends RaftStatus {
    * log.
    */
   readonly overwritten: readonly RaftEntryView[]
+  /** The member's oldest leases. Empty once it has stopped. */
+  readonly leases: readonly ObservedLease[]
 }
 
 /** A Raft message between two machines. */

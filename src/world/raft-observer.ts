@@ -9,6 +9,7 @@ import { describeRaftMessage } from '../etcd/server/inspect-raft.ts'
 import { isRaftMessage } from '../etcd/server/transport/stream-reader.ts'
 import { describeGoRaftMessage } from '../etcd/v04/inspect-raft.ts'
 import type { MachineResolver, RaftEntryView, RaftView } from '../sim/host/raft-view.ts'
+import { toTrueDelay } from '../sim/kernel/clock.ts'
 import {
   entityOf,
   eventClassOf,
@@ -25,6 +26,8 @@ import type { LogItem, ObservedMember, ObservedMessage, RaftHistory } from './ra
 
 /** The number of `LogItem`s that are kept from the end of each log. */
 const LOG_WINDOW = 24
+/** The number of leases that are kept of each member. */
+const MAX_LEASES = 3
 /**
  * The maximum number of log entries read in one observation. Fast-forwarding can append thousands
  * of periodic entries at once.
@@ -47,7 +50,7 @@ export class RaftObserver implements CoreObserver {
    * its peer URL.
    */
   private readonly machines = new Map<string, string>()
-  /** For each machine, the process last seen on it and that process's Raft status as JSON. */
+  /** For each machine, the process last seen on it and that process's Raft status and leases as JSON. */
   private readonly seen = new Map<string, { readonly process: number; readonly status: string }>()
   /**
    * For each link, the time at which a Raft message last arrived, and the number that arrived at
@@ -138,7 +141,14 @@ export class RaftObserver implements CoreObserver {
       this.seen.delete(name)
       const log = machine.disks.size === 0 ? [] : (before?.log ?? [])
       if (before !== undefined && (before.isRunning || log.length < before.log.length)) {
-        this.record(name, { ...before, isRunning: false, timer: null, log, overwritten: [] })
+        this.record(name, {
+          ...before,
+          isRunning: false,
+          timer: null,
+          log,
+          overwritten: [],
+          leases: [],
+        })
       }
       return
     }
@@ -152,11 +162,12 @@ export class RaftObserver implements CoreObserver {
     const status = view.status(this.machineOf)
     const isIdle = status.role === 'leader' || machine.paused
     const timer = isIdle ? null : this.readTimer(process, view, previous?.timer ?? null)
-    const text = JSON.stringify(status)
+    const leases = readLeases(view, machine)
+    const text = JSON.stringify([status, leases])
     if (text === seen?.status && log === previous?.log && timer === previous.timer) return
     this.seen.set(name, { process: process.id, status: text })
     const overwritten = findOverwritten(view, previous)
-    this.record(name, { ...status, isRunning: true, timer, log, overwritten })
+    this.record(name, { ...status, isRunning: true, timer, log, overwritten, leases })
   }
 
   private record(machine: string, state: Omit<ObservedMember, 't' | 'seq'>): void {
@@ -203,6 +214,13 @@ export class RaftObserver implements CoreObserver {
     return joinItems(index === keptUpTo ? known.slice(0, kept) : [], added).slice(-LOG_WINDOW)
   }
 }
+
+const readLeases = (view: RaftView, { clock }: Machine): ObservedMember['leases'] =>
+  (view.leases?.(MAX_LEASES) ?? []).map(({ expiryUs, ...lease }) => ({
+    ...lease,
+    expiresAt:
+      expiryUs === null ? null : clock.sinceUs + toTrueDelay(clock, expiryUs - clock.monotonicUs),
+  }))
 
 /** Concatenates two parts of a log, merging periodic entries of one term where they meet. */
 function joinItems(left: readonly LogItem[], right: readonly LogItem[]): readonly LogItem[] {

@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Browser, Page } from '../../scripts/tools/playwright.ts'
-import { goToEnd, openPage, startBrowser } from './browser.ts'
+import { goToEnd, goToStep, openPage, startBrowser } from './browser.ts'
 
 let browser: Browser
 
@@ -116,3 +116,16 @@ test.each([PROJECTOR, { width: 1440, height: 900 }])(
     expect(hidden).toBeLessThanOrEqual(1)
   },
 )
+
+test('counts a lease down on the leader, restarts it on the next one and crosses it out', async () => {
+  const { page } = await openPage(browser, '#s=lease-lives-twice')
+  const leasesAt = async (step: number) => {
+    await goToStep(page, step)
+    return page.locator('[data-subject^="lease:"]').allTextContents()
+  }
+
+  expect(await leasesAt(1)).toEqual(['/jobTTL 9 s', '/jobno countdown', '/jobno countdown'])
+  expect(await leasesAt(4)).toEqual(['/jobTTL 11 s', '/jobno countdown'])
+  expect(await page.getByTestId('m1').textContent()).toContain('power')
+  expect(await leasesAt(5)).toEqual(['/joblease ended', '/joblease ended'])
+})

@@ -1,4 +1,5 @@
 import type { KeyValue, Success } from '../../etcd/client/conclusion.ts'
+import type { KeyRequest } from '../../etcd/client/key-request.ts'
 import {
   type CommandName,
   readCommand,
@@ -13,6 +14,7 @@ import {
   type ClientCall,
   formatCall,
   formatPairs,
+  formatTtl,
   shortenAnswer,
 } from './format-http.ts'
 import {
@@ -81,7 +83,12 @@ const MEMBER_CHANGES: Readonly<Record<string, string>> = {
   'member update': 'update',
 }
 
-export function describeEtcdctlCall(written: WrittenCommand & { input: string }): EtcdctlCall {
+/** @param written With `keyRequest` for a `put` step, whose TTL is not among the arguments. */
+export function describeEtcdctlCall(
+  written: WrittenCommand & { input: string; keyRequest?: KeyRequest | undefined },
+): EtcdctlCall {
+  const ttl = written.keyRequest?.ttl
+  const withTtl = (shown: string) => (ttl === undefined ? shown : `${shown}, ${formatTtl(ttl)}`)
   const { name = '', positionals, flags } = readCommand(written)
   const [target = '', value = written.input] = positionals
   const [success = [], failure = []] = name === 'txn' ? listTxnBranches(written.input) : []
@@ -93,7 +100,7 @@ export function describeEtcdctlCall(written: WrittenCommand & { input: string })
   if (put) {
     const [key = '', text = ''] = put.positionals
     const description = `conditionally writes ${quoteName(key)}`
-    return { name, target: key, description, value: formatValue(text), otherwise }
+    return { name, target: key, description, value: withTtl(formatValue(text)), otherwise }
   }
   if (name === 'snapshot save' || name === 'snapshot restore') {
     const verb = name === 'snapshot save' ? 'saves' : 'restores'
@@ -114,7 +121,7 @@ export function describeEtcdctlCall(written: WrittenCommand & { input: string })
     name,
     target,
     description: `${verb} ${shown}`,
-    value: name === 'put' ? stored : '',
+    value: name === 'put' ? withTtl(stored) : '',
     key: target,
     isKeysOnly,
     ...(operation && { access: { operation, target: shown } }),

@@ -182,6 +182,8 @@ export function formatEvent(event: TraceEvent): string {
       return `extends lease ${event.lease} to ${formatDuration(event.ttlUs)} from now, as the new leader`
     case 'lease.expired':
       return `lease ${event.lease} expires`
+    case 'lease.revoked':
+      return `revokes lease ${event.lease}`
     default:
       return formatHostEvent(event)
   }

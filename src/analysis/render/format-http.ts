@@ -348,7 +348,7 @@ function extractValue(body: string): string {
  * Formats a TTL, in seconds up to two minutes. A negative TTL means that the key should already
  * have expired.
  */
-function formatTtl(ttl: number): string {
+export function formatTtl(ttl: number): string {
   const left = Math.abs(ttl)
   const duration = left <= 120 ? `${left}s` : formatElapsed(seconds(left))
   return ttl < 0 ? `TTL expired ${duration} ago` : `TTL ${duration}`

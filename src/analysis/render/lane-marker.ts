@@ -4,7 +4,7 @@ import { isEtcd } from '../../world/processes/is-etcd.ts'
 import type { TraceEvent } from '../../world/trace-record.ts'
 import type { Learners } from '../health/learners.ts'
 import type { Style } from './ansi.ts'
-import { formatDiscoveryFailure, formatExitStatus } from './format-event.ts'
+import { formatDiscoveryFailure, formatEvent, formatExitStatus } from './format-event.ts'
 import type { Label } from './label.ts'
 
 /** A symbol and label on a machine's lane. */
@@ -149,28 +149,9 @@ const bootstrapLabel = (members: number): Label =>
 const roleLabel = (role: string, term: number): Label =>
   Number.isSafeInteger(term) ? [`${role} term ${term}`] : [role]
 
-/**
- * Returns a label for an event that is normally hidden but that a narration step refers to, or
- * undefined if the event has none.
- */
-export function formatNarratedEvent(event: TraceEvent): string | undefined {
-  switch (event.kind) {
-    case 'journal.line':
-      // Strip the log prefix: the row already shows the time.
-      return `log: ${summarizeJsonLogLine(event.text) ?? event.text.replace(/^.*? \| /, '')}`
-    case 'cluster.join-failed':
-      return `cannot join via ${event.via}`
-    case 'cluster.version-changed':
-      return `cluster version ${event.clusterVersion}`
-    case 'member.updated':
-      return `updates a peer URL to ${event.peerUrl}`
-    case 'raft.appended':
-      return 'appends to its log'
-    case 'raft.voted':
-      return `votes for ${event.peerMachine || event.peerId}`
-    case 'store.changed':
-      return 'applies the entry'
-    default:
-      return undefined
-  }
+/** Returns the label of an event that has no row of its own, but that a narration refers to. */
+export function formatNarratedEvent(event: TraceEvent): string {
+  if (event.kind !== 'journal.line') return formatEvent(event)
+  // Strip the log prefix: the row already shows the time.
+  return `log: ${summarizeJsonLogLine(event.text) ?? event.text.replace(/^.*? \| /, '')}`
 }

@@ -4,7 +4,7 @@
 /** The parts that need only a name, with their descriptions for the reference. */
 export const PICTURE_PARTS = {
   registry: 'the discovery registry, and the requests to it',
-  ttls: 'the time to live of each registration',
+  ttls: 'the time to live of each registration and lease, and the keep-alives',
   peers: 'the other HTTP requests between machines, such as those to join',
   'last-join':
     'the address through which the newest member has joined, and the member list as it arrives',

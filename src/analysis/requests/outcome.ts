@@ -9,7 +9,7 @@
 import { decodeUtf8 } from '../../base/text/utf8.ts'
 import type { SimTime } from '../../base/time.ts'
 import { type KeysRoute, routeOf } from '../../etcd/api/route.ts'
-import type { KeyResult } from '../../etcd/client/key-request.ts'
+import type { KeyRequest, KeyResult } from '../../etcd/client/key-request.ts'
 import type { EtcdctlExited } from '../../etcd/etcdctl/event.ts'
 import type { ConnectionFailure, GrpcBody, Headers } from '../../sim/network/http.ts'
 import {
@@ -89,9 +89,13 @@ export function keysRouteOf(action: RequestAction): KeysRoute | undefined {
   return route?.kind === 'keys' ? route : undefined
 }
 
+/** Returns the `put`, `get`, `delete` or `watch` step that an etcdctl command carries out, if any. */
+export const keyRequestOf = (action: RequestAction | undefined): KeyRequest | undefined =>
+  action?.kind === 'etcdctl' ? action.keyRequest : undefined
+
 /** Returns true if the outcome of an action can have a `result`. */
 export const isKeyRequest = (action: RequestAction): boolean =>
-  (action.kind === 'etcdctl' ? action.keyRequest : keysRouteOf(action)) !== undefined
+  (keyRequestOf(action) ?? keysRouteOf(action)) !== undefined
 
 /** Returns the ID of the request that an event is about, if any. */
 export function requestIdOf({ event }: TraceRecord): string | undefined {

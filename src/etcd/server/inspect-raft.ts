@@ -1,6 +1,8 @@
+import { formatLeaseId } from '../../base/text/hex-id.ts'
 import { decodeUtf8 } from '../../base/text/utf8.ts'
 import {
   describeConfigEntry,
+  type LeaseView,
   type MachineResolver,
   NO_OP_ENTRY,
   type RaftEntryContent,
@@ -36,6 +38,7 @@ export function inspectRaft({ phase }: EtcdServer): RaftView | undefined {
     electionTimer: TICK_TIMER,
     lastIndex: lastIndex(log),
     status: (machineOf) => statusOf(server, machineOf),
+    leases: (limit) => listLeases(server, limit),
     termAt: (index) => (has(index) ? termAt(log, index) : -1),
     entryAt(index, machineOf) {
       const [entry] = has(index) ? readEntries(log, index, index + 1, Infinity) : []
@@ -63,6 +66,19 @@ function statusOf({ raft, membership }: Server, machineOf: MachineResolver): Raf
     learners: members.configuration.learners.map(nameOf),
     progress: peers.map(({ id, match, next }) => ({ machine: nameOf(id), match, next })),
   }
+}
+
+function listLeases({ backend }: Server, limit: number): readonly LeaseView[] {
+  const views: LeaseView[] = []
+  for (const { id, keys, expiryUs } of backend.leases.byId.values()) {
+    if (views.length === limit) break
+    views.push({
+      id: formatLeaseId(id),
+      keys: [...keys].sort().map(decodeUtf8),
+      expiryUs: Number.isFinite(expiryUs) ? expiryUs : null,
+    })
+  }
+  return views
 }
 
 function describeEntry(entry: Entry, machineOf: MachineResolver): RaftEntryView {

@@ -84,6 +84,7 @@ const MAX_ROWS: Readonly<Record<Group, number>> = {
   leadership: 4,
   backend: 4,
   expiry: 3,
+  'keep-alive': 2,
   dial: 2,
   message: 2,
   refusal: 2,

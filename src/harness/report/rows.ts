@@ -6,6 +6,7 @@ import {
   formatExitStatus,
   formatMemberChangeEnd,
 } from '../../analysis/render/format-event.ts'
+import { KeepAliveRoutes } from '../../analysis/render/lease-changes.ts'
 import { findPeerMachine, type PeerEvent } from '../../analysis/render/member-ids.ts'
 import { formatTerm } from '../../base/term.ts'
 import { formatElapsed, formatTime } from '../../base/text/format-time.ts'
@@ -45,6 +46,7 @@ export type Topic =
   | 'leadership'
   | 'backend'
   | 'expiry'
+  | 'keep-alive'
   | 'dial'
   | 'message'
   | 'etcd-log'
@@ -99,6 +101,7 @@ const TOPICS: { readonly [K in TraceEvent['kind']]?: Topic } = {
   'lease.expired': 'expiry',
   'store.expired': 'expiry',
   'lease.granted': 'detail',
+  'lease.revoked': 'detail',
   'kv.changed': 'detail',
   'store.changed': 'detail',
   'raft.snapshot-restored': 'detail',
@@ -106,7 +109,7 @@ const TOPICS: { readonly [K in TraceEvent['kind']]?: Topic } = {
 }
 
 /** The events that every member reports when it applies a log entry, and again when it replays it. */
-const REPLICATED_KIND = /^(member\.|kv\.changed|store\.|lease\.granted|cluster\.version)/
+const REPLICATED_KIND = /^(member\.|kv\.changed|store\.|lease\.(granted|revoked)|cluster\.version)/
 
 const isFailure = (event: TraceEvent): boolean =>
   event.kind === 'config.rejected' ||
@@ -139,6 +142,9 @@ export class RowWriter {
   private readonly booted = new Set<string>()
   /** The election timeout of each member, by its machine and name. */
   private readonly electionUs = new Map<string, Micros>()
+  private readonly keepAlives = new KeepAliveRoutes()
+  /** The machines whose clients choose among endpoints, so that their steps name no member. */
+  private readonly choosing = new Set<string | null>()
   private hasHadFault = false
   /** Returns the later events of a record's machine in the same microsecond. */
   private readonly listNext: (record: TraceRecord) => Iterable<TraceEvent>
@@ -173,7 +179,13 @@ export class RowWriter {
     if ('memberIds' in event) for (const id of event.memberIds) this.initialMembers.add(id)
     switch (event.kind) {
       case 'action.applied':
+        if (event.action.kind === 'etcdctl' && event.action.endpoints.length > 1)
+          this.choosing.add(event.action.from)
         return this.isRoutine(event.action) ? undefined : { topic: 'step' }
+      case 'http.requested':
+        return this.choosing.has(record.machine) && this.keepAlives.isNew(record)
+          ? { topic: 'keep-alive', text: `sends keep-alives through ${event.to}`, quote: '' }
+          : undefined
       case 'etcd.started':
         return describeStart(event, log, this.findNext(record, 'etcd.configured'))
       case 'etcd.configured':

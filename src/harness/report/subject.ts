@@ -45,7 +45,7 @@ const NAMED_IN = {
   index: ['raft.appended', 'raft.truncated', 'raft.applied', 'raft.snapshot-restored'],
   storeIndex: ['store.changed', 'store.expired'],
   revision: ['kv.changed'],
-  lease: ['lease.granted', 'lease.extended', 'lease.expired'],
+  lease: ['lease.granted', 'lease.extended', 'lease.expired', 'lease.revoked'],
 } as const
 
 export function findSubject(run: RunView, failure: FailureFacts | undefined): Subject {

@@ -47,6 +47,15 @@ export interface RaftStatus {
   }[]
 }
 
+/** A lease as one member has it. */
+export interface LeaseView {
+  /** The ID as events have it. */
+  readonly id: string
+  readonly keys: readonly string[]
+  /** The deadline on the member's monotonic clock. Null unless it leads. */
+  readonly expiryUs: number | null
+}
+
 /** A read-only view of a member's Raft node. It is valid until the member's next input. */
 export interface RaftView {
   /** The member's ID, in the form that a `MachineResolver` accepts. */
@@ -55,6 +64,8 @@ export interface RaftView {
   readonly electionTimer: TimerName
   readonly lastIndex: number
   readonly status: (machineOf: MachineResolver) => RaftStatus
+  /** Returns the oldest `limit` leases. Absent for etcd 0.4. */
+  readonly leases?: (limit: number) => readonly LeaseView[]
   /** Returns the term of the entry at `index`, or -1 if the index is not in the log. */
   readonly termAt: (index: number) => number
   /** Returns the entry at `index`, or undefined if the index is not in the log. */

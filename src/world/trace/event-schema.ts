@@ -533,6 +533,7 @@ const TABLE: FieldTable = {
     keys: ['texts', 'key'],
   },
   'lease.expired': { needs: ['etcd-3'], ...MEMBER, lease: ID, keys: ['texts', 'key'] },
+  'lease.revoked': { needs: ['etcd-3'], ...MEMBER, lease: ID, keys: ['texts', 'key'] },
   'client.requested': {
     needs: [],
     id: STEP,

@@ -5,6 +5,7 @@ import { concludeRequest, isInDoubt } from '../../requests/conclusion.ts'
 import {
   collectOutcomes,
   createRepetitionFilter,
+  keyRequestOf,
   type RequestOutcome,
   updateOutcomes,
 } from '../../requests/outcome.ts'
@@ -66,7 +67,7 @@ export function findClientOperations(
       const call =
         event.kind === 'client.requested'
           ? describeClientCall(event, isV04)
-          : describeEtcdctlCall(event)
+          : describeEtcdctlCall({ ...event, keyRequest: keyRequestOf(action) })
       operations.set(action, {
         id: action.id,
         request: formatCall(call, ''),

@@ -46,6 +46,7 @@ import {
   nameAccess,
   revealsEtcd04,
 } from '../format-http.ts'
+import { findLeaseChanges } from '../lease-changes.ts'
 import { type Campaign, describeFailedCampaign, recordRefusal, recordRequest } from './campaigns.ts'
 import { type ClusterHistory, findClusterEvents, readClusterHistory } from './cluster-events.ts'
 import { type RegistryRow, RegistryTracker } from './registry-state.ts'
@@ -137,6 +138,7 @@ export function findKeyEvents(
     offSince: new Map(),
     isV04: false,
   }
+  const leaseChanges = findLeaseChanges(events)
   const tracker = new RegistryTracker()
   let registry: Readonly<Record<string, RegistryRow>> = {}
   const isFolded = createRepetitionFilter(state.outcomes)
@@ -152,6 +154,10 @@ export function findKeyEvents(
       const text = `The peer address ${hostOf(row?.value ?? '')} expires.`
       keyEvents.push({ ...own, text, shownAs: 'step' })
     }
+    // The caption of a request says enough about its grant.
+    const lease = leaseChanges.get(seq)
+    if (lease !== undefined && lease.kind !== 'lease.granted')
+      keyEvents.push({ ...own, text: lease.sentence, shownAs: 'step' })
     const isResult = /^(client\.(responded|failed)|etcdctl\.exited)$/.test(event.kind)
     const isServicePower = isDiscoveryHost(machine) && event.kind.startsWith('machine.')
     if (machine !== null && !machines.has(machine) && !isResult && !isServicePower) continue

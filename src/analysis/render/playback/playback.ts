@@ -221,7 +221,10 @@ function collectBootTimes(
 ): Playback['boots'] {
   const boots = new Map<string, SimTime[]>(machines.map(({ name }) => [name, []]))
   for (const { t, machine, event } of events) {
-    if (event.kind === 'machine.powered-on') boots.get(machine ?? '')?.push(t)
+    const times = boots.get(machine ?? '')
+    // A bare machine has no event for its first boot.
+    const isFirstProcess = event.kind === 'process.started' && times?.length === 0
+    if (event.kind === 'machine.powered-on' || isFirstProcess) times?.push(t)
   }
   return Object.fromEntries(boots)
 }

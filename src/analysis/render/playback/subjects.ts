@@ -13,6 +13,8 @@ export type Subject =
   | `${'machine' | 'address' | 'members' | 'cluster' | 'vote' | 'from' | 'to'}:${string}`
   /** A key of the registry, or a client's request by its ID. */
   | `${'key' | 'request'}:${string}`
+  /** A lease on one machine. */
+  | `lease:${string}:${string}`
   | `entry:${string}:${number}`
   | `arrow:${string}:${string}`
 
@@ -50,6 +52,7 @@ export function listPartsFor({ event: { kind } }: TraceRecord): readonly PartNam
   if (kind === 'cluster.join-accepted') return ['last-join']
   if (/^raft\.(appended|applied|truncated)/.test(kind)) return ['logs']
   if (kind.startsWith('discovery.')) return ['registry']
+  if (kind.startsWith('lease.')) return ['ttls']
   return kind.startsWith('member.') ? ['members'] : []
 }
 
@@ -130,6 +133,7 @@ function findSubjects(record: TraceRecord, earlier: readonly TraceRecord[]): rea
       return /(sent|cast|rejected) Msg(Pre)?Vote /.test(event.text) ? [`from:${machine}`] : []
     default:
       if (/^(client|etcdctl)\./.test(event.kind) && 'id' in event) return [`request:${event.id}`]
+      if ('lease' in event) return [`lease:${machine}:${event.lease}`]
       // The user-data explains how a machine boots, and which cluster it ends up in.
       return /^(config|cluster)\.|^machine\.powered-on$/.test(event.kind)
         ? ['config']

@@ -62,6 +62,7 @@ export class PictureFilter {
 
 /** Returns the part of a row that a paragraph without `show` has too. A machine's state is in none. */
 function findPart(row: MarkerRow | ArrowRow): PartName | undefined {
+  if (row.startsTtl) return 'ttls'
   if (row.isClient || row.actor === OPERATOR) return 'requests'
   if (row.kind === 'marker') return undefined
   return isDiscoveryHost(row.from) || isDiscoveryHost(row.to) ? 'registry' : 'peers'

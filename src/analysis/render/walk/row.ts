@@ -26,6 +26,8 @@ export interface MarkerRow extends LaneMarker {
   readonly part?: PartName
   /** True if the row describes a client on that machine. */
   readonly isClient?: boolean
+  /** True if the row starts the TTL of a lease. */
+  readonly startsTtl?: boolean
 }
 
 /** A one-line summary that replaces a cluster's bootstrap rows or a series of retries. */
@@ -62,6 +64,8 @@ export interface ArrowRow {
   readonly part?: PartName
   /** True if a client sent the request. */
   readonly isClient?: boolean
+  /** True for the keep-alives of a lease. */
+  readonly startsTtl?: boolean
   /** True if the request failed or the message was lost. */
   readonly isFailed: boolean
 }

@@ -12,6 +12,7 @@ import type { Violation } from '../../invariants/invariant.ts'
 import {
   collectOutcomes,
   createRepetitionFilter,
+  keyRequestOf,
   type RequestOutcome,
 } from '../../requests/outcome.ts'
 import { formatAction, formatHealedFault, isShownAsNote } from '../format-action.ts'
@@ -37,6 +38,7 @@ import {
 } from '../format-http.ts'
 import type { Label } from '../label.ts'
 import { formatNarratedEvent, toLaneMarker } from '../lane-marker.ts'
+import { findLeaseChanges, KeepAliveRoutes, type LeaseChange } from '../lease-changes.ts'
 import { createIdNamer } from '../member-ids.ts'
 import type { BoundStep } from '../narration.ts'
 import { hasPart, type PicturePart } from '../picture-parts.ts'
@@ -47,6 +49,7 @@ import { PictureFilter } from './picture-filter.ts'
 import { createRaftArrows } from './raft-arrows.ts'
 import { ReplicationRows } from './replication-rows.ts'
 import { type ArrowRow, type MarkerRow, OPERATOR, type WalkRow } from './row.ts'
+import { StandIns } from './stand-ins.ts'
 
 /** State carried between events while building rows. */
 interface RowState {
@@ -60,6 +63,8 @@ interface RowState {
   readonly commands: Map<string, EtcdctlCall>
   /** IDs of `lease keep-alive` commands whose first renewal has been shown. */
   readonly renewing: Set<string>
+  readonly keepAlives: KeepAliveRoutes
+  readonly leaseChanges: ReadonlyMap<number, LeaseChange>
   /** Machine names, keyed by registered name or member ID. */
   readonly owners: Map<string, string>
   /**
@@ -120,6 +125,8 @@ export function buildWalkRows(
     callers: new Set(applicationLog.map(({ host }) => host)),
     commands: new Map(),
     renewing: new Set(),
+    keepAlives: new KeepAliveRoutes(),
+    leaseChanges: findLeaseChanges(events),
     owners: new Map(),
     removed: new Set(),
     isServiceShown: events.some(
@@ -139,7 +146,8 @@ export function buildWalkRows(
   const replication = steps.some((step) => step.show) ? new ReplicationRows(events) : undefined
   const filter = new PictureFilter({ showsAll: showsRepeats, showsVotes })
   const stepsBySeq = groupBySeq(steps)
-  const narrated = new Set(steps.flatMap(({ seq, clauseSeqs }) => [seq, ...clauseSeqs]))
+  const clauses = new Set(steps.flatMap(({ show, clauseSeqs }) => (show ? [] : clauseSeqs)))
+  const standIns = new StandIns()
   const violationsBySeq = groupBySeq(violations)
   const leftOut = new Set<(typeof violations)[number]>()
   const maxRows = applicationLog.length > 0 ? Number.POSITIVE_INFINITY : MAX_ROWS
@@ -176,10 +184,14 @@ export function buildWalkRows(
     // A journal line may precede the event that it reports.
     if (recorded.event.kind !== 'journal.line') addArrowsBefore(recorded.t + 1)
     const details = replication?.next(recorded) ?? []
-    const isNarrated = narrated.has(recorded.seq) && state.show === undefined
     const row = repetitionRow(recorded) ?? (isFolded(recorded) ? undefined : toRow(state, recorded))
-    add(row ?? (isNarrated ? narratedRow(recorded) : undefined))
+    const count = rows.length
+    add(row)
     if (!isDiscoveryHost(recorded.machine)) details.forEach(add)
+    const hasRow = rows.length > count
+    standIns.observe(recorded, hasRow)
+    if (!hasRow && (stepsBySeq.has(recorded.seq) || clauses.has(recorded.seq)))
+      rows.push(standIns.add(recorded, row ?? narratedRow(state, recorded)))
     for (const violation of violationsBySeq.get(recorded.seq) ?? [])
       if (filter.hasViolation(violation.invariant)) rows.push(violationRow(violation))
       else leftOut.add(violation)
@@ -187,7 +199,8 @@ export function buildWalkRows(
   addLogBefore(Number.POSITIVE_INFINITY)
   addArrowsBefore(Number.POSITIVE_INFINITY)
   if (omitted > 0) rows.push(overflowRow(rows, omitted))
-  return collapseRepeatedAttempts(rows.filter((row, index) => !isPassingRole(row, rows[index + 1])))
+  const kept = standIns.dropRedundant(rows)
+  return collapseRepeatedAttempts(kept.filter((row, index) => !isPassingRole(row, kept[index + 1])))
 }
 
 /** A starting member is a follower for an instant before it takes on its actual role or term. */
@@ -270,6 +283,8 @@ function toRow(state: RowState, recorded: TraceRecord): WalkRow | undefined {
     const { from, to, label, isRegistration } = message
     return { ...arrow({ t, actor: machine, from, to }, label), isRegistration }
   }
+  const change = state.leaseChanges.get(recorded.seq)
+  if (change !== undefined) return leaseRow(recorded, change)
   switch (event.kind) {
     case 'http.requested':
     case 'http.responded':
@@ -328,8 +343,11 @@ function toArrowRow(state: RowState, recorded: TraceRecord): ArrowRow | undefine
     case 'http.requested': {
       state.requests.set(event.exchange, event)
       const rpcLabel = getRpcLabel(event)
-      if (rpcLabel === '' || isHiddenQuery(state, event) || event.to === machine) return undefined
+      if (event.to === machine) return undefined
       const route = { t, actor: machine, from: machine, to: event.to }
+      if (state.keepAlives.isNew(recorded))
+        return { ...arrow(route, ['keep-alives']), isClient: true, startsTtl: true }
+      if (rpcLabel === '' || isHiddenQuery(state, event)) return undefined
       const isRegistration = classifyExchange(event) === 'register'
       if (rpcLabel !== undefined) return { ...arrow(route, [rpcLabel]), isClient: true }
       // A request has one spelling, however much room its arrow has. Only an address is shortened.
@@ -389,7 +407,10 @@ function commandRow(
   event: EtcdctlEvent,
 ): MarkerRow | undefined {
   if (event.kind === 'etcdctl.started') {
-    const command = describeEtcdctlCall(event)
+    const command = describeEtcdctlCall({
+      ...event,
+      keyRequest: keyRequestOf(outcomes.get(event.id)?.action),
+    })
     commands.set(event.id, command)
     if (!isSlow(outcomes.get(event.id), recorded.t)) return undefined
     return clientMarker(recorded, { text: formatPendingCall(command), isFault: false })
@@ -506,10 +527,18 @@ function removalRow(
 }
 
 /** Creates a row for an event that is normally hidden but that a narration step refers to. */
-function narratedRow({ t, machine, event }: TraceRecord): MarkerRow | undefined {
-  const text = formatNarratedEvent(event)
-  if (machine === null || text === undefined) return undefined
+function narratedRow({ nameIds }: RowState, { t, machine, event }: TraceRecord): WalkRow {
+  const text = nameIds(formatNarratedEvent(event))
+  if (machine === null) return { kind: 'note', t, text: `! ${text}`, style: 'plain' }
   return { kind: 'marker', t, actor: machine, sign: '·', label: [text], style: 'plain' }
+}
+
+/** The end of a lease looks like the expiry of a v2 key, and every paragraph has it. */
+function leaseRow({ t, machine }: TraceRecord, { kind, text }: LeaseChange): MarkerRow | undefined {
+  if (machine === null) return undefined
+  const startsTtl = kind === 'lease.granted' || kind === 'lease.extended'
+  const [sign, style] = startsTtl ? (['·', 'plain'] as const) : (['✗', 'registry'] as const)
+  return { kind: 'marker', t, actor: machine, sign, label: [text], style, startsTtl }
 }
 
 const SERVICE_MARKERS: ReadonlySet<TraceRecord['event']['kind']> = new Set([

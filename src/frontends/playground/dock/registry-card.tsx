@@ -1,5 +1,5 @@
 import type { Frame } from '../../../analysis/render/playback/frames.ts'
-import { hours } from '../../../base/time.ts'
+import { hours, seconds } from '../../../base/time.ts'
 import type { RegistryLayout } from '../stage/layout.ts'
 import { truncate } from '../stage/raft/layout.ts'
 
@@ -75,7 +75,9 @@ export const addressOf = (value: string): string => value.replace(/^.*?https?:\/
 
 /** Formats a remaining TTL, rounded to one unit. */
 export function formatTtl(remainingUs: number): string {
-  const left = Math.max(0, remainingUs / hours(1))
+  if (remainingUs <= seconds(120))
+    return `TTL ${Math.max(0, Math.ceil(remainingUs / seconds(1)))} s`
+  const left = remainingUs / hours(1)
   if (left > 47) return `TTL ${Math.round(left / 24)} days`
   return left > 1 ? `TTL ${Math.round(left)} h` : `TTL ${Math.round(left * 60)} min`
 }

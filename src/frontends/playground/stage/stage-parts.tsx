@@ -106,6 +106,8 @@ export function MachineBox({ name, side }: { name: string; side: number }) {
       <text
         class={isLarge ? 'name' : `name little ${side < 32 ? 'tiny' : ''}`}
         y={isLarge ? 10 : 5}
+        {...(isLarge &&
+          name.length > 4 && { textLength: side - 12, lengthAdjust: 'spacingAndGlyphs' })}
       >
         {truncate(name, Math.max(32, side), isLarge ? 14 : 8)}
       </text>

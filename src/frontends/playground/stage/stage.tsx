@@ -23,6 +23,7 @@ import {
   type StageInput,
   type StageLayout,
 } from './layout.ts'
+import { LeaseLine } from './leases.tsx'
 import { shownMachines, viewpoint } from './machine-view.ts'
 import { Message } from './message.tsx'
 import { Picture } from './picture/picture.tsx'
@@ -148,6 +149,7 @@ export function ClusterPicture(props: ClusterPictureProps) {
           still={isStill ? shown : undefined}
         />
       ))}
+      {!isStill && viewpoint.value === null && <LeaseLine width={width} height={height} />}
       {shown.message !== null && (
         <Message key={shown.seq} layout={layout} message={shown.message} />
       )}

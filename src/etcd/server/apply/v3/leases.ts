@@ -51,7 +51,7 @@ export function promoteLeases(replica: Replica, system: System): void {
   }
 }
 
-const identifyLease = ({ config, id }: Replica, lease: Lease) => ({
+const identifyLease = ({ config, id }: Replica, lease: Pick<Lease, 'id'>) => ({
   name: config.name,
   memberId: id,
   lease: formatLeaseId(lease.id),
@@ -109,5 +109,7 @@ export const leaseRevokeApplier: Applier<'lease-revoke'> = (replica, { id }, sys
   const writing = beginWriteTxn(backend.keys)
   for (const key of attached) deleteKeys(writing, { key, rangeEnd: '' })
   commitWrite(replica, writing, system)
+  const keys = attached.map(decodeUtf8)
+  emitEvent(system, { kind: 'lease.revoked', ...identifyLease(replica, { id }), keys })
   return typedMessage('HeaderResponse', { header: { revision: backend.keys.revision } })
 }

@@ -8,6 +8,7 @@ import { formatCount } from '../../../../base/text/format-count.ts'
 import { seconds } from '../../../../base/time.ts'
 import type { ObservedMember } from '../../../../world/raft-history.ts'
 import { currentRun, cursor, playback } from '../../state.ts'
+import { formatLeaseTtl } from '../leases.tsx'
 import { truncate } from '../raft/layout.ts'
 import { LogEntry } from '../raft/log-entry.tsx'
 import { ElectionTimer } from '../raft/member.tsx'
@@ -24,7 +25,7 @@ import {
   squeeze,
   wrapLabel,
 } from './exhibits.tsx'
-import { BOX, ENTRY, listAdjacent } from './layout.ts'
+import { BOX, ENTRY, LEASE, listAdjacent } from './layout.ts'
 import { named } from './mark.ts'
 
 interface ColumnProps extends PartProps {
@@ -76,6 +77,7 @@ export function Column(props: ColumnProps) {
         {running && top.exits > top.votes && <Votes {...props} member={running} />}
         {hasPart(show, 'exits') && <Exits {...props} />}
         {running && hasPart(show, 'members') && <MemberList {...props} member={running} />}
+        <Leases {...props} />
         {hasLog(member) && <Log {...props} member={member} />}
         {running && hasPart(show, 'last-entries') && <LastEntryLabel {...props} member={running} />}
       </g>
@@ -182,6 +184,39 @@ function MemberList({ layout: { top, cell }, name, member }: MemberProps) {
         {text}
       </text>
     </g>
+  )
+}
+
+/** Draws each lease with its keys and its remaining time. One that has just ended is crossed out. */
+function Leases({ layout: { top, cell }, content: { leases, frame }, name }: ColumnProps) {
+  const width = Math.min(280, cell - 16)
+  return (
+    <>
+      {leases.get(name)?.map((lease, position) => {
+        const { id, keys, hasEnded, expiresAt } = lease
+        const ttl = hasEnded ? 'lease ended' : formatLeaseTtl(lease, frame.t)
+        return (
+          <g
+            key={id}
+            class="row"
+            transform={`translate(0 ${top.leases + position * LEASE + 4})`}
+            {...named(`lease:${name}:${id}`)}
+          >
+            <rect x={-width / 2} width={width} height={LEASE - 8} rx="8" />
+            <text class={hasEnded ? 'code expired' : 'code'} y="25">
+              {truncate(keys.join(', ') || `lease ${id}`, width - 8, CHAR)}
+            </text>
+            <text
+              class={hasEnded || expiresAt === null ? 'small quiet' : 'role'}
+              y="50"
+              {...squeeze(ttl, width - 8, CHAR - 2)}
+            >
+              {ttl}
+            </text>
+          </g>
+        )
+      })}
+    </>
   )
 }
 

@@ -19,6 +19,7 @@ const BANDS = [
   'votes',
   'exits',
   'members',
+  'leases',
   'logs',
   'last-entries',
   'value',
@@ -46,8 +47,8 @@ export interface PictureLayout {
   readonly bottom: number
 }
 
-/** The side of a machine's box, and the heights of a level of arrows and of a log entry. */
-export const [BOX, LEVEL, ENTRY] = [88, 40, 54]
+/** The side of a machine's box, and the heights of a level of arrows, a log entry and a lease. */
+export const [BOX, LEVEL, ENTRY, LEASE] = [88, 40, 54, 68]
 
 const MAX_SCALE = 1.5
 const [MARGIN, MIN_WIDTH, MAX_CELL] = [10, 560, 400]

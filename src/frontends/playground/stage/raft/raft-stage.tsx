@@ -8,6 +8,7 @@ import { chooseColumns, hasLog } from '../../../../analysis/render/playback/raft
 import type { Size } from '../../size.ts'
 import { banner, currentFrame, currentRun, playback, violations } from '../../state.ts'
 import { roundedPath } from '../layout.ts'
+import { LeaseLine } from '../leases.tsx'
 import { describeFrame, findBlockedLinks, isolatedGroupsWithPreview } from '../stage-parts.tsx'
 import { ClientLane } from './client-lane.tsx'
 import {
@@ -51,6 +52,7 @@ export function RaftStage({ width, height }: Size) {
       ))}
       <PartitionLines layout={layout} sides={isolatedGroupsWithPreview(frame)} />
       <Messages layout={layout} />
+      <LeaseLine width={width} height={layout.height} />
       {banner.value && (
         <g class={violations.value.length > 0 ? 'violation' : 'bug'}>
           <text class="fault big" x={width / 2} y={layout.bannerY}>

@@ -1,0 +1,118 @@
+// The changes of leases that a timeline shows: grants, restarts by a new leader, expiries and
+// revocations, and the member through which a client renews. Single renewals are never shown.
+
+import { formatDuration } from '../../base/text/duration.ts'
+import { seconds } from '../../base/time.ts'
+import { routeOf } from '../../etcd/api/route.ts'
+import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
+import { quoteName } from './format-rpc.ts'
+
+type LeaseEvent = Extract<TraceEvent, { readonly kind: `lease.${string}` }>
+type LeaseRecord = TraceRecord<LeaseEvent>
+
+export interface LeaseChange {
+  readonly kind: LeaseEvent['kind']
+  /** What the event's machine does, such as `restarts the TTL of /job at 11s`. */
+  readonly text: string
+  /** The text as a sentence, with the machine. */
+  readonly sentence: string
+}
+
+/** A revocation that follows an expiry within this time is part of that expiry. */
+const PROMPT_US = seconds(1)
+/** More leases that a member changes at once, and more keys of a lease, are only counted. */
+const MAX_NAMED = 3
+
+/** Describes each change of a lease once, by the sequence number of its first event. */
+export function findLeaseChanges(events: Iterable<TraceRecord>): ReadonlyMap<number, LeaseChange> {
+  const expiries = new Map<string, LeaseRecord>()
+  const completed = new Set<LeaseRecord>()
+  const groups = new Map<string, LeaseRecord[]>()
+  for (const record of listFirstReports(events)) {
+    const { t, machine, event } = record
+    const expiry = expiries.get(event.lease)
+    if (event.kind === 'lease.expired') expiries.set(event.lease, record)
+    else expiries.delete(event.lease)
+    if (event.kind === 'lease.revoked' && expiry && t - expiry.t <= PROMPT_US) completed.add(expiry)
+    else {
+      const key = `${event.kind} ${t} ${machine}`
+      groups.get(key)?.push(record) ?? groups.set(key, [record])
+    }
+  }
+  const changes = new Map<number, LeaseChange>()
+  for (const group of groups.values()) {
+    const isCounted = group.length > MAX_NAMED
+    for (const record of isCounted ? group.slice(0, 1) : group) {
+      const { seq, machine, event } = record
+      const text = isCounted
+        ? formatSeveral(event, group.length)
+        : formatOne(event, completed.has(record))
+      const sentence = `${event.kind === 'lease.expired' ? `On ${machine},` : machine} ${text}.`
+      changes.set(seq, { kind: event.kind, text, sentence })
+    }
+  }
+  return changes
+}
+
+/** Every member reports a grant or a revocation just before its log entry, and again in a replay. */
+function* listFirstReports(events: Iterable<TraceRecord>): Generator<LeaseRecord> {
+  const applying = new Map<string | null, LeaseRecord>()
+  const entries = new Set<string>()
+  for (const record of events) {
+    const { machine, event } = record
+    if (event.kind === 'lease.extended' || event.kind === 'lease.expired')
+      yield { ...record, event }
+    if (event.kind === 'lease.granted' || event.kind === 'lease.revoked')
+      applying.set(machine, { ...record, event })
+    const report = applying.get(machine)
+    if (event.kind !== 'raft.applied' || report === undefined) continue
+    applying.delete(machine)
+    const entry = `${event.clusterId} ${event.term} ${event.index}`
+    if (!entries.has(entry)) yield report
+    entries.add(entry)
+  }
+}
+
+/** Names a lease by its keys, or by its ID if it has none. */
+export function nameLease(lease: string, keys: readonly string[]): string {
+  if (keys.length === 0) return `lease ${lease}`
+  return keys.length > MAX_NAMED ? `${keys.length} keys` : keys.map(quoteName).join(', ')
+}
+
+function formatOne(event: LeaseEvent, isRevoked: boolean): string {
+  if (event.kind === 'lease.granted')
+    return `grants lease ${event.lease}, TTL ${formatDuration(event.ttlUs)}`
+  const { lease, keys } = event
+  const name = nameLease(lease, keys)
+  if (event.kind === 'lease.extended')
+    return `restarts the TTL of ${name} at ${formatDuration(event.ttlUs)}`
+  if (event.kind === 'lease.revoked')
+    return `revokes lease ${lease}${keys.length === 0 ? '' : `, which deletes ${name}`}`
+  if (!isRevoked)
+    return `${keys.length === 0 ? '' : 'the lease of '}${name} expires, but is not revoked yet`
+  if (keys.length === 0) return `${name} expires`
+  return `${name} ${keys.length === 1 ? 'expires with its' : 'expire with their'} lease`
+}
+
+function formatSeveral({ kind }: LeaseEvent, count: number): string {
+  if (kind === 'lease.expired') return `${count} leases expire`
+  if (kind === 'lease.extended') return `restarts the TTLs of ${count} leases`
+  return `${kind === 'lease.granted' ? 'grants' : 'revokes'} ${count} leases`
+}
+
+/** Follows the keep-alive streams of clients. It must see the events in order. */
+export class KeepAliveRoutes {
+  /** The member that each client has last used, by its machine and lease. */
+  private readonly members = new Map<string, string>()
+
+  /** Returns true if a client begins to renew a lease, or turns to another member for that. */
+  isNew({ machine, event }: TraceRecord): boolean {
+    if (event.kind !== 'http.requested') return false
+    const route = routeOf(event)
+    if (route.kind !== 'rpc' || route.rpc !== 'etcdserverpb.Lease/LeaseKeepAlive') return false
+    const client = JSON.stringify([machine, event.grpcPreview?.messages[0]])
+    const isNew = this.members.get(client) !== event.to
+    this.members.set(client, event.to)
+    return isNew
+  }
+}
