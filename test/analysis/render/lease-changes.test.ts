@@ -16,7 +16,7 @@ function labelsOf(input: Partial<ScenarioInput>): readonly string[] {
 }
 
 const aboutLeases = (input: Partial<ScenarioInput>) =>
-  labelsOf(input).filter((label) => /lease|TTL|keep-alives/.test(label))
+  labelsOf(input).filter((label) => /\blease|TTL|keep-alives/.test(label))
 
 const PUT = { at: '5s', put: { key: '/svc', value: 'a', ttl: 5 } } as const
 

@@ -27,6 +27,7 @@ test('renders lanes with narration steps as headings', () => {
        1.204s    │◀─ PUT _state ─│               ┊               ┊
        1.205s    │─── created ──▶│               ┊               ┊
      3  m1 creates _state and becomes the leader.
+       1.205s    │               · creates _state, so it is the initial leader
        1.206s    │               ● bootstraps cluster            ┊
        1.206s    │               ◆ LEADER term 0 ┊               ┊
        4.000s    │               │               ┊ power on      ┊
@@ -51,6 +52,7 @@ test('renders lanes with narration steps as headings', () => {
        9.214s    │               │◀──────────── join ────────────│
        9.215s    │               │─────────── joined ───────────▶│
      6  m3 joins the cluster.
+       9.215s    │     joins the cluster through 10.10.10.1:7001 ·
      7  It becomes a follower.
        9.215s    │               │               │               ○ FOLLOWER term 0
 
@@ -103,6 +105,8 @@ test('prints one line per event on a narrow terminal', () => {
        1.205s discovery -> m1 _state created
      3  m1 creates _state and becomes the
         leader.
+       1.205s m1 - creates _state, so it is the
+              initial leader
        1.206s m1 o bootstraps cluster
        1.206s m1 * LEADER term 0
        4.000s m2 : power on
@@ -127,6 +131,8 @@ test('prints one line per event on a narrow terminal', () => {
        9.214s m3 -> m1 join
        9.215s m1 -> m3 joined
      6  m3 joins the cluster.
+       9.215s m3 - joins the cluster through
+              10.10.10.1:7001
      7  It becomes a follower.
        9.215s m3 o FOLLOWER term 0
 
