@@ -2,7 +2,7 @@
 // revocations, and the member through which a client renews. Single renewals are never shown.
 
 import { formatDuration } from '../../base/text/duration.ts'
-import { seconds } from '../../base/time.ts'
+import { NEVER, type SimTime, seconds } from '../../base/time.ts'
 import { routeOf } from '../../etcd/api/route.ts'
 import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
 import { quoteName } from './format-rpc.ts'
@@ -100,19 +100,27 @@ function formatSeveral({ kind }: LeaseEvent, count: number): string {
   return `${kind === 'lease.granted' ? 'grants' : 'revokes'} ${count} leases`
 }
 
-/** Follows the keep-alive streams of clients. It must see the events in order. */
-export class KeepAliveRoutes {
-  /** The member that each client has last used, by its machine and lease. */
-  private readonly members = new Map<string, string>()
+/** A keep-alive stream that its client replaces within this time is a failed attempt. */
+const ATTEMPT_US = seconds(1)
 
-  /** Returns true if a client begins to renew a lease, or turns to another member for that. */
-  isNew({ machine, event }: TraceRecord): boolean {
-    if (event.kind !== 'http.requested') return false
+/**
+ * Returns the sequence numbers of the requests with which a client begins to renew a lease, or settles
+ * on another member for that. Without a leader, it tries the next member twice a second.
+ */
+export function findKeepAliveStarts(events: Iterable<TraceRecord>): ReadonlySet<number> {
+  const streams = new Map<string, { seq: number; t: SimTime; to: string }[]>()
+  for (const { seq, t, machine, event } of events) {
+    if (event.kind !== 'http.requested') continue
     const route = routeOf(event)
-    if (route.kind !== 'rpc' || route.rpc !== 'etcdserverpb.Lease/LeaseKeepAlive') return false
+    if (route.kind !== 'rpc' || route.rpc !== 'etcdserverpb.Lease/LeaseKeepAlive') continue
     const client = JSON.stringify([machine, event.grpcPreview?.messages[0]])
-    const isNew = this.members.get(client) !== event.to
-    this.members.set(client, event.to)
-    return isNew
+    const stream = { seq, t, to: event.to }
+    streams.get(client)?.push(stream) ?? streams.set(client, [stream])
   }
+  const starts = [...streams.values()].flatMap((all) =>
+    all
+      .filter(({ t }, at) => at === 0 || (all[at + 1]?.t ?? NEVER) - t > ATTEMPT_US)
+      .filter(({ to }, at, lasting) => to !== lasting[at - 1]?.to),
+  )
+  return new Set(starts.map(({ seq }) => seq))
 }

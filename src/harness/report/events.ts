@@ -7,6 +7,7 @@
 // and keeps the rest as minor rows.
 
 import { formatEvent } from '../../analysis/render/format-event.ts'
+import { findKeepAliveStarts } from '../../analysis/render/lease-changes.ts'
 import { createIdNamer, ID_KINDS } from '../../analysis/render/member-ids.ts'
 import { collectOutcomes, REQUEST_EVENT_KINDS } from '../../analysis/requests/outcome.ts'
 import { isMajority } from '../../base/majority.ts'
@@ -218,6 +219,7 @@ function describeTrace(run: Simulation, subject: Subject) {
     (record) => listNextEvents(trace, record),
     run.now,
     run.scenario.etcdVersion,
+    findKeepAliveStarts(run.eventsOfKind(new Set(['http.requested']), 'unrepeated')),
   )
   const outcomes = collectOutcomes(run.eventsOfKind(REQUEST_EVENT_KINDS, 'unrepeated'))
   const changes = new Map(listKeyChanges(run).map((change) => [change.record.seq, change]))

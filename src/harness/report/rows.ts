@@ -6,7 +6,6 @@ import {
   formatExitStatus,
   formatMemberChangeEnd,
 } from '../../analysis/render/format-event.ts'
-import { KeepAliveRoutes } from '../../analysis/render/lease-changes.ts'
 import { findPeerMachine, type PeerEvent } from '../../analysis/render/member-ids.ts'
 import { formatTerm } from '../../base/term.ts'
 import { formatElapsed, formatTime } from '../../base/text/format-time.ts'
@@ -142,7 +141,8 @@ export class RowWriter {
   private readonly booted = new Set<string>()
   /** The election timeout of each member, by its machine and name. */
   private readonly electionUs = new Map<string, Micros>()
-  private readonly keepAlives = new KeepAliveRoutes()
+  /** See `findKeepAliveStarts`. */
+  private readonly keepAliveStarts: ReadonlySet<number>
   /** The machines whose clients choose among endpoints, so that their steps name no member. */
   private readonly choosing = new Set<string | null>()
   private hasHadFault = false
@@ -152,7 +152,13 @@ export class RowWriter {
   private readonly end: SimTime
   private readonly etcdVersion: string
 
-  constructor(listNext: RowWriter['listNext'], end: SimTime, etcdVersion: string) {
+  constructor(
+    listNext: RowWriter['listNext'],
+    end: SimTime,
+    etcdVersion: string,
+    keepAliveStarts: ReadonlySet<number>,
+  ) {
+    this.keepAliveStarts = keepAliveStarts
     this.etcdVersion = etcdVersion
     this.end = end
     this.listNext = listNext
@@ -183,7 +189,7 @@ export class RowWriter {
           this.choosing.add(event.action.from)
         return this.isRoutine(event.action) ? undefined : { topic: 'step' }
       case 'http.requested':
-        return this.choosing.has(record.machine) && this.keepAlives.isNew(record)
+        return this.choosing.has(record.machine) && this.keepAliveStarts.has(record.seq)
           ? { topic: 'keep-alive', text: `sends keep-alives through ${event.to}`, quote: '' }
           : undefined
       case 'etcd.started':

@@ -67,6 +67,16 @@ test('shows one row for all renewals of a lock, and the key that its release del
   expect(report.match(/sends keep-alives through m\d/g)).toHaveLength(1)
 })
 
+test('leaves out the keep-alive streams that a client tries while there is no leader', () => {
+  const steps = [
+    { at: '5s', etcdctl: 'lock /l --ttl=60' },
+    { at: '6s', partition: [['m1'], ['m2'], ['m3']] },
+  ]
+  const streams = labelsOf({ steps }).filter((label) => label === 'keep-alives')
+
+  expect(streams.length).toBeLessThanOrEqual(2)
+})
+
 test('shows a grant only with `ttls`, and an expiry with any part', () => {
   const shown = (part: 'ttls' | 'terms') =>
     aboutLeases({

@@ -38,7 +38,7 @@ import {
 } from '../format-http.ts'
 import type { Label } from '../label.ts'
 import { formatNarratedEvent, toLaneMarker } from '../lane-marker.ts'
-import { findLeaseChanges, KeepAliveRoutes, type LeaseChange } from '../lease-changes.ts'
+import { findKeepAliveStarts, findLeaseChanges, type LeaseChange } from '../lease-changes.ts'
 import { createIdNamer } from '../member-ids.ts'
 import type { BoundStep } from '../narration.ts'
 import { hasPart, type PicturePart } from '../picture-parts.ts'
@@ -63,7 +63,7 @@ interface RowState {
   readonly commands: Map<string, EtcdctlCall>
   /** IDs of `lease keep-alive` commands whose first renewal has been shown. */
   readonly renewing: Set<string>
-  readonly keepAlives: KeepAliveRoutes
+  readonly keepAliveStarts: ReadonlySet<number>
   readonly leaseChanges: ReadonlyMap<number, LeaseChange>
   /** Machine names, keyed by registered name or member ID. */
   readonly owners: Map<string, string>
@@ -125,7 +125,7 @@ export function buildWalkRows(
     callers: new Set(applicationLog.map(({ host }) => host)),
     commands: new Map(),
     renewing: new Set(),
-    keepAlives: new KeepAliveRoutes(),
+    keepAliveStarts: findKeepAliveStarts(events),
     leaseChanges: findLeaseChanges(events),
     owners: new Map(),
     removed: new Set(),
@@ -345,7 +345,7 @@ function toArrowRow(state: RowState, recorded: TraceRecord): ArrowRow | undefine
       const rpcLabel = getRpcLabel(event)
       if (event.to === machine) return undefined
       const route = { t, actor: machine, from: machine, to: event.to }
-      if (state.keepAlives.isNew(recorded))
+      if (state.keepAliveStarts.has(recorded.seq))
         return { ...arrow(route, ['keep-alives']), isClient: true, startsTtl: true }
       if (rpcLabel === '' || isHiddenQuery(state, event)) return undefined
       const isRegistration = classifyExchange(event) === 'register'
