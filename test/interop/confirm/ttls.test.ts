@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest'
 import { readOutput } from '../../../src/analysis/requests/outcome.ts'
 import { seconds } from '../../../src/base/time.ts'
-import { type Step, scenario } from '../../../src/index.ts'
+import { type ScenarioInput, type Step, scenario } from '../../../src/index.ts'
 import { compare, describeTtlDrift, differs } from '../../../src/interop/confirm/compare.ts'
 import { conclude } from '../../../src/interop/confirm/confirm.ts'
 import { explainRun } from '../../../src/interop/confirm/other-seeds.ts'
@@ -14,8 +14,10 @@ import { longTest } from '../../support/long-suite.ts'
 
 type TimedStep = Step & { readonly at: string }
 
-function planSteps(steps: readonly TimedStep[], size = 1): Plan {
-  const cluster = { size, flags: ['--enable-v2'] }
+function planSteps(
+  steps: readonly TimedStep[],
+  cluster: ScenarioInput['cluster'] = { size: 1, flags: ['--enable-v2'] },
+): Plan {
   const plan = createPlan(scenario({ 'etcd-version': '3.4', cluster, steps, duration: '20s' }))
   if ('reason' in plan) throw new Error(plan.reason)
   return plan
@@ -169,10 +171,11 @@ describe('a difference is blamed on confirm itself', () => {
   })
 })
 
-test('the real leadership moves soon after an election that restarts a lease', () => {
+// The firewall of the real run is empty only if the host of the discovery service is in use.
+longTest('the real leadership moves soon after an election that restarts a lease', () => {
   const kill: TimedStep = { at: '6s', kill: { machine: 'leader', signal: 'SIGKILL' } }
   const movesBefore = (steps: TimedStep[], at: number) =>
-    planSteps(steps, 3).operations.some(
+    planSteps(steps, { size: 3, bootstrap: 'discovery' }).operations.some(
       (one) => one.kind === 'await-leader' && one.at > seconds(6) && one.at < seconds(at),
     )
 

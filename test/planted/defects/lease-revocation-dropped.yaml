@@ -3,4 +3,4 @@ etcd-version: "3.6"
 cluster: 3
 steps:
   - { at: 6s, etcdctl: lease grant 5, as: lease }
-duration: 18s
+duration: 22s

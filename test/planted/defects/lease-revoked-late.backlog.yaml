@@ -6,4 +6,4 @@ steps:
   - { at: 6s, etcdctl: lease grant 5 }
   - { at: 6s, etcdctl: lease grant 5 }
   - { at: 6s, etcdctl: lease grant 5 }
-duration: 18s
+duration: 22s
