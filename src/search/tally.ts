@@ -81,18 +81,37 @@ const listCustomBugs = (bugs: Extensions['bugs'] = []): readonly string[] =>
  * overrides a constant is never idle, because reads of a constant cannot be observed.
  */
 export function watchBugs(bugs: Extensions['bugs'] = []) {
-  const idle = new Set(bugNames({ bugs }))
+  const given = bugNames({ bugs })
+  let watched = given
+  const acted = new Set<string>()
   const watchBug = (bug: InjectedBug): InjectedBug => {
-    if (changesConstant(bug)) idle.delete(bug.name)
-    if (!idle.has(bug.name)) return bug
+    if (!watched.includes(bug.name)) return bug
+    if (changesConstant(bug)) acted.add(bug.name)
+    if (acted.has(bug.name)) return bug
     return wrapHooks(bug, (faulty, correct) => (...args) => {
       const decision = faulty(...args)
-      if (idle.has(bug.name) && !isDeepEqual(decision, correct(...args))) idle.delete(bug.name)
+      if (!acted.has(bug.name) && !isDeepEqual(decision, correct(...args))) acted.add(bug.name)
       return decision
     })
   }
-  return { watchBug, listIdleBugs: (): readonly string[] => [...idle] }
+  return {
+    watchBug,
+    /** Also watches the `bugs` of the scenario that runs next, in place of those of the previous one. */
+    setScenario(scenario: unknown): void {
+      watched = [...new Set([...listOwnBugs(scenario), ...given])]
+    },
+    listIdleBugs: (): readonly string[] => watched.filter((name) => !acted.has(name)),
+  }
 }
+
+/** Returns the `bugs` of a scenario in any of its forms, which has not been validated yet. */
+export const listOwnBugs = (scenario: unknown): readonly string[] =>
+  typeof scenario === 'object' &&
+  scenario !== null &&
+  'bugs' in scenario &&
+  Array.isArray(scenario.bugs)
+    ? scenario.bugs
+    : []
 
 /** Describes an error that a custom invariant or bug has caused, with its stack. */
 export function describeExtensionError(subject: string, thrown: unknown): Issue {
@@ -282,7 +301,7 @@ export class SearchTally {
       .filter(({ kind, checked }) => kind === undefined && checked === 0)
       .map(
         ({ name }) =>
-          `The invariant "${name}" received no event in any run. Check its "kinds", or choose runs that have those events.`,
+          `The invariant "${name}" received no event in any run. Check its "kinds", or choose runs that have those events. To forbid an event, write always(name, { event, count: 0 }) instead.`,
       )
     return [...invariants, ...bugs]
   }

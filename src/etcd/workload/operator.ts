@@ -9,6 +9,7 @@ import type { ListedMember, MemberView } from '../../sim/host/member-view.ts'
 import { parseRequestTarget } from '../../sim/network/request-url.ts'
 import { withJoinFlags } from '../shared/member-flags.ts'
 import { ABSENT_HOST, listAlarms } from './admin.ts'
+import { AUDIT_KEYS, AUDIT_LEASE } from './audit-data.ts'
 import { type Call, type CallContext, type CallOptions, rpc } from './call.ts'
 import type { WorkloadConfig } from './config.ts'
 import { ALL_KEYS } from './kv.ts'
@@ -195,14 +196,14 @@ export function auditCalls(
   const usesV2 = Object.keys(config.mix).some((feature) => feature.startsWith('v2'))
   const write = `value=v${serial}${hasTtl ? '&ttl=1' : ''}`
   const v2 = [
-    keysCall('PUT', hasTtl ? '/k/audit-ttl' : '/k/audit', write, options),
+    keysCall('PUT', hasTtl ? AUDIT_KEYS.v2WithTtl : AUDIT_KEYS.v2, write, options),
     readTree(options),
   ]
   if (!hasV3Api) return v2
   return [
     ...(usesV2 ? v2 : []),
-    rpc('etcdserverpb.KV/Put', { key: 'k/audit', value: `v${serial}` }, options),
-    ...(hasTtl ? [rpc('etcdserverpb.Lease/LeaseGrant', { ttl: 1 }, options)] : []),
+    rpc('etcdserverpb.KV/Put', { key: AUDIT_KEYS.v3, value: `v${serial}` }, options),
+    ...(hasTtl ? [rpc('etcdserverpb.Lease/LeaseGrant', { id: AUDIT_LEASE, ttl: 1 }, options)] : []),
     rpc('etcdserverpb.KV/Range', ALL_KEYS, options),
     rpc('etcdserverpb.Maintenance/HashKV', { revision }, options),
     rpc('etcdserverpb.Lease/LeaseLeases', {}, options),

@@ -329,8 +329,8 @@ function react(
     if (isError(failure, 'auth-not-enabled', 'invalid-token'))
       updateClient(workload, client, { token: '' })
     // The audit accepts a `compacted` error, because a compaction whose client timed out may have
-    // succeeded without the workload knowing.
-    if (isAudit && isError(failure, 'compacted')) return { isOk: true, next: [] }
+    // succeeded without the workload knowing. Its lease may exist from an earlier attempt.
+    if (isAudit && isError(failure, 'compacted', 'lease-exists')) return { isOk: true, next: [] }
     if (acceptsRefusal && lacksCredentials(failure)) return { isOk: true, next: [] }
     const isFull = isAudit && isError(failure, 'no-space')
     return {

@@ -47,6 +47,7 @@ import {
 import { listNeighbours } from '../../search/strategies/neighbours.ts'
 import { MIN_RUNS_TO_GIVE_UP, type SearchTally, watchBugs } from '../../search/tally.ts'
 import { findGaps } from '../../search/untested.ts'
+import { requireAwaited } from './awaited.ts'
 import type { Failure } from './failure.ts'
 import { blameArbitrary, type Drawn, draw, isArbitrary } from './fault-arbitrary.ts'
 import { SCENARIO_SEARCH_OPTIONS, type ScenarioSearchOptions, searchScenarios } from './fuzz.ts'
@@ -254,12 +255,14 @@ export async function check(
     requireArgument('body of check', body, FUNCTION)
     const settings = { ...options, seed, runs }
     const runner = new CaseRunner(scenarios, settings, body)
-    return runSearch(new BodySearch(runner), runner.test, settings)
+    const result = runSearch(new BodySearch(runner), runner.test, settings)
+    return requireAwaited('check', result, options.signal)
   }
-  return searchScenarios<ScenarioArgument>(
+  const result = searchScenarios<ScenarioArgument>(
     { scenarios, open: (...args) => openScenario(...args, from), points: [] },
     { ...withoutBody, seed, runs },
   )
+  return requireAwaited('check', result, options.signal)
 }
 
 interface BodyRun extends TestRun {
@@ -361,6 +364,7 @@ class CaseRunner {
   async runOnce(one: Case, baseline?: Baseline): Promise<Outcome<unknown>> {
     const { test, options, watched } = this
     const { scenario, input, seed, isExample = false } = one
+    watched.setScenario(scenario.value)
     const world = { echo: false, ...options, faults: one.faults.flat(), seed }
     const drawn = scenario.value === this.scenarios ? undefined : scenario.value
     const settings = {

@@ -39,7 +39,8 @@ import type { ShrinkBudget } from '../../search/search.ts'
 import { shrinkScenario } from '../../search/shrink/scenario.ts'
 import { shrink } from '../../search/shrink/shrink.ts'
 import { describeNeededClients } from '../../search/strategies/generated-clients.ts'
-import { MIN_RUNS_TO_GIVE_UP, rethrowWithSeed, watchBugs } from '../../search/tally.ts'
+import { listOwnBugs, MIN_RUNS_TO_GIVE_UP, rethrowWithSeed, watchBugs } from '../../search/tally.ts'
+import { requireAwaited } from './awaited.ts'
 import { createScenarioError, RunFailedError, saveScenarioReplay, writeOutput } from './failure.ts'
 import { blameArbitrary, type Drawn, draw, isArbitrary } from './fault-arbitrary.ts'
 import { identifyTest, type TestIdentity } from './replay.ts'
@@ -140,10 +141,8 @@ export async function fuzz(options: FuzzSearchOptions = {}): Promise<SearchResul
   const generated = { etcdVersion: requireEtcdVersion(etcdVersion), kinds }
   const open = (_: unknown, cases: CaseOptions) => (seed: string) =>
     generateCases(generated, seed, cases)
-  return searchScenarios(
-    { scenarios: generated, open, points: listCoveragePoints(generated) },
-    options,
-  )
+  const source = { scenarios: generated, open, points: listCoveragePoints(generated) }
+  return requireAwaited('fuzz', searchScenarios(source, options), options.signal)
 }
 
 interface ScenarioSource<T> {
@@ -161,7 +160,7 @@ export function searchScenarios<T>(
 ): Promise<SearchResult> {
   const { scenarios, points } = source
   const { seed: firstSeed = 1, faults = {}, bugs = [], everyStep, strict = false } = options
-  const { watchBug, listIdleBugs } = watchBugs(bugs)
+  const { watchBug, setScenario, listIdleBugs } = watchBugs(bugs)
   const extensions = { ...extensionsOf(options), bugs, watchBug, strict }
   if (faults) validateFaultOptions(faults)
   const strategy = everyStep ? 'every-step' : 'random'
@@ -169,10 +168,10 @@ export function searchScenarios<T>(
     ? { faults, strategy, extensions }
     : { strategy: 'none', extensions }
   const test = identifyTest(options.name)
-  const ownBugs: readonly string[] = Object(scenarios).bugs ?? []
-  const forSaved = { ...extensions, bugs: [...new Set([...ownBugs, ...bugs])] }
+  const forSaved = { ...extensions, bugs: [...new Set([...listOwnBugs(scenarios), ...bugs])] }
   const fixed = isArbitrary(scenarios) ? undefined : source.open(scenarios, cases)
   const open = (seed: number, { value } = draw(scenarios, seed)) => {
+    setScenario(value)
     if (fixed !== undefined) return fixed(`${seed}`)
     try {
       return source.open(value, cases)(`${seed}`)

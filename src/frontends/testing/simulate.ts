@@ -21,6 +21,7 @@ import {
   type RunWarning,
   warnOfOmissions,
 } from '../../harness/engine/failure.ts'
+import { wrapProperties } from '../../harness/engine/properties.ts'
 import { Simulation } from '../../harness/engine/simulation.ts'
 import {
   listAllowedViolations,
@@ -56,10 +57,12 @@ import { TestProcess } from '../../interop/apps/runtime/test-process.ts'
 import { Timeline } from '../../interop/apps/timeline.ts'
 import type { InjectedBug } from '../../world/bug-hooks.ts'
 import { describeThrower, examineApps, listLoadFailures } from './app-evidence.ts'
+import { requireAwaited } from './awaited.ts'
 import { isSafetyFailure, markClaim } from './claims.ts'
 import { createFailure, type Failure, InvariantViolationError, VerdictError } from './failure.ts'
 import { violatedInvariants } from './fault-arbitrary.ts'
 import { findReplay, identifyTest, type Replay, type TestIdentity } from './replay.ts'
+import { requireChecked } from './unchecked-properties.ts'
 import {
   DEFAULT_TIMEOUT_US,
   type TestResult,
@@ -201,6 +204,7 @@ export interface Outcome<T> {
 // Install the shims on import, so that a module that is loaded later and saves a reference to a
 // function saves the shim.
 installShims()
+wrapProperties(requireChecked)
 
 /**
  * Boots a simulated cluster, schedules the faults and calls `body` with the world. Returns the
@@ -236,9 +240,11 @@ export async function simulate<T>(
   requireArgument('body of simulate', body, FUNCTION)
   const test = identifyTest(options.name)
   const replay = findReplay(test)
-  const outcome = await (replay === undefined
-    ? runWorld(cluster, options, body, { test })
-    : replayWorld(cluster, options, body, { test, replay }))
+  const running =
+    replay === undefined
+      ? runWorld(cluster, options, body, { test })
+      : replayWorld(cluster, options, body, { test, replay })
+  const outcome = await requireAwaited('simulate', running)
   requirePass(outcome)
   return outcome.value as T
 }

@@ -27,6 +27,7 @@ import { LazyClusterView } from '../../harness/engine/cluster-view.ts'
 import type { ExpectationResult } from '../../harness/engine/expectation-monitor.ts'
 import type { RunWarning } from '../../harness/engine/failure.ts'
 import type { Simulation } from '../../harness/engine/simulation.ts'
+import { StaleStates } from '../../harness/engine/stale-state.ts'
 import { formatFailures } from '../../harness/report/format-failures.ts'
 import { type ApplyArgument, type ApplyResult, StepRunner } from '../../harness/run/step-runner.ts'
 import {
@@ -34,7 +35,7 @@ import {
   parseSteps,
   rejectExtraArguments,
 } from '../../harness/scenario/parse-steps.ts'
-import type { ScenarioStep, Timing } from '../../harness/scenario/scenario.ts'
+import type { Expectation, ScenarioStep, Timing } from '../../harness/scenario/scenario.ts'
 import type { Assertions } from '../../harness/scenario/schema.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
 import type { Baseline } from '../../harness/verdict/baseline.ts'
@@ -85,6 +86,7 @@ import type { TraceRecord } from '../../world/trace-record.ts'
 import { type AppEvidence, type AppEvidenceOptions, examineApps } from './app-evidence.ts'
 import { markClaim } from './claims.ts'
 import { toError, VerdictError } from './failure.ts'
+import { throwIfUnchecked } from './unchecked-properties.ts'
 
 type Results = readonly (ExpectationResult | null)[]
 
@@ -147,6 +149,7 @@ export class World {
   private readonly parts: WorldParts
   private readonly scheduler: Scheduler
   private readonly steps: StepRunner
+  private readonly staleStates: StaleStates
   private readonly calls = new PendingCalls()
   /** The steps that `apply` has scheduled, each with an error whose stack shows the call. */
   private readonly applied = new Map<ScenarioStep, Error>()
@@ -166,6 +169,7 @@ export class World {
     this.parts = parts
     this.scheduler = parts.runtime.scheduler
     this.steps = new StepRunner(this.scheduler)
+    this.staleStates = new StaleStates(this.scheduler.lagging)
     this.machines = parts.machines
     this.spares = parts.spares
   }
@@ -284,6 +288,7 @@ export class World {
       const extended = steps.map((parsed) => this.extendHealToGeneratedFaults(parsed))
       this.parts.faults.startFirst()
       this.appliedAt = this.scheduler.now + 1
+      this.staleStates.recordStep()
       return this.steps.apply(extended, error)
     })
   }
@@ -396,8 +401,10 @@ export class World {
   /**
    * Lets virtual time pass until a condition holds.
    *
-   * It returns at once if the condition already holds. A leader that has lost its quorum stays leader
-   * for a while, so wait for `{ healthy: true }`, a request or an event, not for `world.leader`.
+   * It returns at once if the condition already holds. Assertions are the exception if the test's steps of
+   * the last 5 s are about to make them false, as when a follower has yet to apply a write: they then have
+   * to become true again. A function has no such guard, so wait for `{ leader: 'any' }`, and not for
+   * `world.leader`.
    *
    * Assertions are evaluated as under a scenario's `by`: after every change, with idle time skipped.
    * Those that a later event can make false, such as an exact `count`, wait for the whole of `within`.
@@ -432,9 +439,18 @@ export class World {
 
   private waitFor(assertions: Assertions, withinUs: Micros, error: Error): Promise<void> {
     const until = this.scheduler.now + withinUs
-    const getResults = this.expect(assertions, (from) => ({ kind: 'by', from, until }))
+    const expectations = this.parse(assertions, (from) => ({ kind: 'by', from, until }))
+    const staleEnds = this.staleStates.findEnds(expectations, until)
+    const getResults = this.expect(expectations, staleEnds)
     const cause = `eventually() timed out after ${formatDuration(withinUs)}: `
-    const verify = () => requirePass(getResults(), markClaim(error, 'progress'), cause)
+    const verify = () => {
+      const end = staleEnds[getResults().findIndex((result) => result?.holds === false)]
+      const note =
+        end === undefined
+          ? ''
+          : ` It held at the call, but only until the latest steps took effect at ${formatTimeMs(end)}. To check the state at once, use world.assert().`
+      requirePass(getResults(), markClaim(error, 'progress'), cause, note)
+    }
     // The monitor decides once all events at the deadline have been handled.
     return this.scheduler
       .runUntil(until + 1, () => !getResults().includes(null))
@@ -492,11 +508,12 @@ export class World {
       this.watched.push(watched)
       return
     }
-    const getResults = this.expect(
+    const expectations = this.parse(
       condition,
       (from) => ({ kind: 'always', from, until: MAX_DURATION_US }),
       isTimed ? { tolerance: formatDuration(toleranceUs) } : {},
     )
+    const getResults = this.expect(expectations)
     const verify = () => requirePass(getResults(), error)
     this.failOnError(verify)
     scheduler.observers.add(verify)
@@ -573,26 +590,40 @@ export class World {
   }
 
   /**
-   * Hands assertions to the monitor of the scenario's expectations. The returned function gives a
-   * result for each machine in `on`, which is null while it is pending.
+   * Returns an expectation for each machine in the `on` of some assertions.
    * @param toTiming Gets the start of the window: now, or power-on for a `response`, which may have arrived.
    * @param always See `parseAssertions`.
    */
-  private expect(
+  private parse(
     given: Assertions,
     toTiming: (from: SimTime) => Timing,
     always?: { readonly tolerance?: string },
+  ): readonly Expectation[] {
+    const { now, stepScope } = this.simulation
+    const timing = toTiming(given.response === undefined ? now : 0)
+    const text = formatLiteral(given).slice(1, -1).trim()
+    return parseAssertions(given, stepScope, always).map((parsed) => ({ ...parsed, timing, text }))
+  }
+
+  /**
+   * Hands expectations to the monitor of the scenario's own. The returned function gives their results,
+   * each of which is null while it is pending.
+   * @param staleEnds For each expectation, the time up to which its state does not count.
+   */
+  private expect(
+    expectations: readonly Expectation[],
+    staleEnds: readonly (SimTime | undefined)[] = [],
   ): () => Results {
     const { simulation } = this
-    const timing = toTiming(given.response === undefined ? simulation.now : 0)
+    const from = expectations[0]?.timing.from
     // The body resumes in the microsecond of the event that it has awaited, which must not count
     // again. The immediate events of its own step do count, as they do with `since` in a file.
-    const startsHere = timing.from === simulation.now && this.appliedAt !== simulation.now
+    const startsHere = from === simulation.now && this.appliedAt !== simulation.now
     const afterSeq = startsHere ? simulation.trace.length : 0
-    const text = formatLiteral(given).slice(1, -1).trim()
-    const getters = parseAssertions(given, simulation.stepScope, always).map((parsed) =>
-      simulation.addExpectation({ ...parsed, timing, text }, afterSeq),
-    )
+    const getters = expectations.map((expectation, position) => {
+      const end = staleEnds[position]
+      return simulation.addExpectation(expectation, afterSeq, end === undefined ? end : end + 1)
+    })
     return () => getters.map((getResult) => getResult())
   }
 
@@ -617,6 +648,7 @@ export class World {
     await this.calls.finish()
     // Rethrow the test's failure, in case the error was caught where it was first thrown.
     if (scheduler.failure !== undefined) throw scheduler.failure.value
+    throwIfUnchecked(parts.runtime)
     if (!hasGeneratedFaults) this.requireNoLateStep()
     await this.steps.runToEnd()
     const idle = this.watched.find(({ since, toleranceUs }) => scheduler.now - since <= toleranceUs)
@@ -679,7 +711,7 @@ export class World {
   }
 
   private assertNow(given: Assertions, error: Error): void {
-    const results = this.expect(given, () => ({ kind: 'at', at: this.scheduler.now }))()
+    const results = this.expect(this.parse(given, () => ({ kind: 'at', at: this.scheduler.now })))()
     const failed = results.find((result) => !result?.holds)
     const kind = String(given.event?.kind)
     // The trace has only some of these events, so it can show that one has occurred, but nothing else.
@@ -725,7 +757,10 @@ export class World {
     )
     const unfinished = clients.filter(({ isFinished }) => !isFinished)
     if (unfinished.length > 0) scheduler.fail(markClaim(describeFailure(unfinished), 'progress'))
-    for (const client of clients) parts.apps.stop(client, 'its time limit')
+    for (const client of clients) {
+      client.hasOutlastedRun = !client.isStopped
+      parts.apps.stop(client, 'its time limit')
+    }
     if (scheduler.failure !== undefined) throw scheduler.failure.value
   }
 
@@ -773,11 +808,11 @@ function requireCondition(method: string, condition: unknown): void {
 }
 
 /** Throws `error`, with the actual state as its message, if an expectation has failed. */
-function requirePass(results: Results, error: Error, prefix = ''): void {
+function requirePass(results: Results, error: Error, prefix = '', note = ''): void {
   const failed = results.find((result) => result?.holds === false)
   if (!failed) return
   const { expectation, actual } = failed
-  throw withMessage(error, [`${prefix}Expected { ${expectation.text} }, but ${actual}.`])
+  throw withMessage(error, [`${prefix}Expected { ${expectation.text} }, but ${actual}.${note}`])
 }
 
 /** Calls `verify`, and rethrows its error only once it has thrown for longer than the tolerance. */

@@ -8,6 +8,7 @@ import {
   type StateProperty,
 } from '../../analysis/invariants/property.ts'
 import { decodeUtf8 } from '../../base/text/utf8.ts'
+import { AUDIT_KEYS } from '../../etcd/workload/audit-data.ts'
 import type { MemberView } from '../../sim/host/member-view.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
 import type { RunningMember } from '../../world/view.ts'
@@ -113,12 +114,14 @@ class LazyMemberState implements MemberState {
 
   get keys(): ReadonlyMap<string, string> {
     this.#onUntrackedRead()
-    return readKeys(this.#view)
+    const keys = readKeys(this.#view)
+    for (const key of Object.values(AUDIT_KEYS)) keys.delete(key)
+    return keys
   }
 }
 
 /** Returns the v2 and v3 keys of a member, with their values. */
-export function readKeys(view: MemberView): ReadonlyMap<string, string> {
+export function readKeys(view: MemberView): Map<string, string> {
   const keys = new Map(listV2Keys(view, '/'))
   for (const { key, value } of view.storedState?.().keys ?? [])
     keys.set(decodeUtf8(key), decodeUtf8(value))

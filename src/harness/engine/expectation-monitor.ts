@@ -92,6 +92,8 @@ interface TrackedExpectation {
    * outcome is certain, whereas that of a file waits to see how the window continues.
    */
   readonly isAwaited: boolean
+  /** An awaited `by` is not met before this time, until which its state is stale. */
+  readonly acceptsFrom?: SimTime
   /** The failure at the moment at which the tolerance ran out. */
   exceeded?: ExpectationResult
   result: ExpectationResult | null
@@ -143,9 +145,10 @@ export class ExpectationMonitor implements WorldSink {
    * Adds an expectation whose window has begun, and evaluates it at once. It counts the recorded
    * events of its window, and from now on also those that exist only on demand.
    * @param afterSeq The sequence number of the last event that does not count.
+   * @param acceptsFrom The time before which it is not met, unless its window has ended.
    */
-  add(expectation: Expectation, view: RunView, afterSeq: number): void {
-    const tracked = track(expectation, true)
+  add(expectation: Expectation, view: RunView, afterSeq: number, acceptsFrom = 0): void {
+    const tracked = { ...track(expectation, true), acceptsFrom }
     const kinds = EVENT_KINDS.filter((kind) => countsKind(tracked, kind))
     if (kinds.length > 0)
       for (const record of view.eventsOfKind(new Set(kinds)))
@@ -220,11 +223,13 @@ export class ExpectationMonitor implements WorldSink {
    */
   nextCheckAt(now: SimTime): SimTime | undefined {
     let next: SimTime | undefined
-    for (const { expectation, isOpen, awaitsChange } of this.pending) {
+    for (const { expectation, isOpen, awaitsChange, acceptsFrom = 0 } of this.pending) {
       const { from = 0 } = expectation.timing
       // A change in the first microsecond of a window shows only against the state just before it.
       const start = awaitsChange && now < from - 1 ? from - 1 : from
-      const time = isOpen ? deadlineOf(expectation.timing) : start
+      const deadline = deadlineOf(expectation.timing)
+      const end = now < acceptsFrom ? Math.min(acceptsFrom, deadline) : deadline
+      const time = isOpen ? end : start
       if (next === undefined || time < next) next = Math.max(time, now)
     }
     return next
@@ -312,6 +317,7 @@ export class ExpectationMonitor implements WorldSink {
     const { expectation } = tracked
     const { timing, assertions } = expectation
     const { view } = evaluation
+    if (!isDeadline && now < (tracked.acceptsFrom ?? 0)) return null
     if (isDeadline && !view.isTraceComplete && assertions.some(needsWholeTrace)) {
       return createFailure(expectation, now, assertions, [{ actual: NOT_RETAINED }])
     }

@@ -14,6 +14,13 @@ import { throwIssue } from '../../base/errors.ts'
 import { type Duration, requireDuration } from '../../base/text/duration.ts'
 import type { Assertions } from '../scenario/schema.ts'
 
+let wrapProperty = (property: StateProperty): StateProperty => property
+
+/** Passes every property that is built from now on through a function. The test library calls this once. */
+export function wrapProperties(wrap: typeof wrapProperty): void {
+  wrapProperty = wrap
+}
+
 /**
  * States that a predicate is true after every change of the state, in every run. Properties apply
  * once the cluster is up, unless `from` is `'power-on'`.
@@ -33,9 +40,9 @@ export function always(
   options: { readonly tolerance?: Duration } = {},
 ): StateProperty {
   validateOptions('always', options, { tolerance: CHECKED_LATER })
-  const property = validate({ kind: 'always', name, predicate })
-  if (options.tolerance === undefined) return property
-  return { ...property, toleranceUs: requireDuration(options.tolerance, 'tolerance') }
+  const property = { kind: 'always', name, predicate } as const
+  if (options.tolerance === undefined) return build(property)
+  return build({ ...property, toleranceUs: requireDuration(options.tolerance, 'tolerance') })
 }
 
 /**
@@ -49,7 +56,7 @@ export function eventually(
   ...extra: never[]
 ): StateProperty {
   rejectOptions('eventually', extra)
-  return validate({ kind: 'eventually', name, predicate })
+  return build({ kind: 'eventually', name, predicate })
 }
 
 /**
@@ -62,13 +69,13 @@ export function sometimes(
   ...extra: never[]
 ): StateProperty {
   rejectOptions('sometimes', extra)
-  return validate({ kind: 'sometimes', name, predicate })
+  return build({ kind: 'sometimes', name, predicate })
 }
 
-function validate(property: StateProperty): StateProperty {
+function build(property: StateProperty): StateProperty {
   requireArgument(`name of ${property.kind}`, property.name, STRING)
   requireArgument(`predicate of ${property.kind}`, property.predicate, either(FUNCTION, OBJECT))
-  return property
+  return wrapProperty(property)
 }
 
 /** @throws {SimError} BAD_ARGUMENT if there are further arguments, which would otherwise be ignored. */

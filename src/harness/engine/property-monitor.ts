@@ -15,6 +15,7 @@ import {
 } from '../../analysis/invariants/property.ts'
 import { MIN_RECOVERY_US, ToleranceTimer } from '../../analysis/invariants/tolerance.ts'
 import type { SimTime } from '../../base/time.ts'
+import { isAboutAuditData } from '../../etcd/workload/audit-data.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import { isOnDemand } from '../../world/trace/event-schema.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
@@ -114,7 +115,7 @@ export class PropertyMonitor implements WorldSink {
     const { event } = recorded
     if (event.kind === 'action.applied' && event.action.kind === 'select')
       this.aliases.set(event.action.name, event.action.machines ?? [])
-    if (this.startedAt === undefined) return
+    if (this.startedAt === undefined || isAboutAuditData(event)) return
     for (const watched of this.watched)
       if (advanceHistories(watched, recorded, this.aliases)) this.isDue = true
     this.isDue ||= !STATELESS_KINDS.has(event.kind)
@@ -135,10 +136,6 @@ export class PropertyMonitor implements WorldSink {
         (isOpen || property.kind === 'eventually') &&
         property.assertions.some((assertion) => canMatchKind(assertion, kind)),
     )
-  }
-
-  get count(): number {
-    return this.watched.length
   }
 
   /** True if there are properties that will apply once the cluster is up. */

@@ -553,11 +553,16 @@ export class Simulation {
    * Adds an expectation of a test's body, whose window has begun. Returns a function that returns its
    * result, or null while it is pending.
    * @param afterSeq The sequence number of the last event that does not count.
+   * @param acceptsFrom The time before which it is not met. Default: the start of its window.
    * @internal
    */
-  addExpectation(expectation: Expectation, afterSeq: number): () => ExpectationResult | null {
+  addExpectation(
+    expectation: Expectation,
+    afterSeq: number,
+    acceptsFrom?: SimTime,
+  ): () => ExpectationResult | null {
     const { monitor } = this.parts
-    monitor.add(expectation, this, afterSeq)
+    monitor.add(expectation, this, afterSeq, acceptsFrom)
     return () => monitor.resultOf(expectation)
   }
 

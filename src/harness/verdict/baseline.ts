@@ -75,8 +75,6 @@ export function observeBaseline(ended: Simulation, trustsHealth = false): Baseli
     ...(!isWhole && { to: serving }),
     ...(hasFixedSize && { 'min-members': serving.length }),
     ...((mix.auth || mix.alarm) && { mix }),
-    // A property may say that nothing expires.
-    ...(simulation.properties.count > 0 && { ttl: false }),
   }
   const step: Step = { audit: Object.keys(fields).length === 0 || fields }
   const isAudited =

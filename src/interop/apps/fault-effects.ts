@@ -32,7 +32,12 @@ export function extendStepsToApps(runtime: Runtime, apps: Apps): void {
   scheduler.on('action.applied', ({ event: { action } }) => {
     if (isShownInTimeline(action)) timeline.add('fault', '', formatAction(action))
     if (hasProperty(action, 'traffic')) return
-    scheduler.lagging.world.effects.countFor(action, countTargets(runtime, apps, action))
+    const { effects } = scheduler.lagging.world
+    effects.countFor(
+      action,
+      countTargets(runtime, apps, action),
+      explainStoppedApp(runtime, apps, action),
+    )
     scheduler.after(0, () => {
       applyInstantly(runtime, apps, action)
       updateFaults()
@@ -73,15 +78,30 @@ function countTargets(runtime: Runtime, apps: Apps, action: Action): number {
     case 'crash':
     case 'stop':
     case 'reboot':
-    case 'pause': {
+    case 'pause':
       // An application that is waiting for its restart is affected too.
-      const isUp =
-        runtime.network.isPowered(action.machine) && !runtime.hosts.isPaused(action.machine)
-      return isUp ? apps.on(action.machine).filter(({ isStopped }) => !isStopped).length : 0
-    }
+      return isUp(runtime, action.machine)
+        ? apps.on(action.machine).filter(({ isStopped }) => !isStopped).length
+        : 0
     default:
       return 0
   }
+}
+
+const isUp = ({ network, hosts }: Runtime, host: string): boolean =>
+  network.isPowered(host) && !hosts.isPaused(host)
+
+/** Returns why a fault finds no application on its host, if `runApp` has stopped the last one there. */
+function explainStoppedApp(runtime: Runtime, apps: Apps, action: Action): string | undefined {
+  const isForApps =
+    action.kind === 'kill' || action.kind === 'pause-program'
+      ? action.program === APP_PROGRAM
+      : ['crash', 'stop', 'reboot', 'pause'].includes(action.kind)
+  if (!isForApps || !('machine' in action) || !isUp(runtime, action.machine)) return undefined
+  const last = apps.started.findLast(({ spec }) => spec.host === action.machine)
+  return last?.hasOutlastedRun
+    ? `the application on ${action.machine} had returned with timers or sockets still open, and runApp stopped it after its "duration". Start a service with world.start()`
+    : undefined
 }
 
 function applyInstantly({ network }: Runtime, apps: Apps, action: Action): void {

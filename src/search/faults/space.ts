@@ -48,8 +48,8 @@ export interface FaultOptions {
    */
   readonly kinds?: readonly FaultKind[]
   /**
-   * The kinds to leave out. `workload` stands for the clients that a search without a body adds to
-   * some runs, whatever `kinds` says. Default: none.
+   * The kinds to leave out. `workload` stands for the clients and the writes that a search without a body
+   * adds to some runs, whatever `kinds` says. Default: none.
    */
   readonly exclude?: readonly (FaultKind | 'workload')[]
   /** Hosts that run applications and no etcd (see `WorldOptions.hosts`). Default: none. */
@@ -116,6 +116,10 @@ export function readTimes({ after = '0s', within, maxDuration }: FaultOptions) {
 }
 
 export const EXCLUDABLE_KINDS: readonly string[] = [...FAULT_KINDS, 'workload']
+
+/** Returns true if a search may add clients and requests that write keys. */
+export const allowsWrites = ({ options }: FaultSpace): boolean =>
+  !options.exclude?.includes('workload')
 
 const LASTING_KINDS = FAULT_SPECS.flatMap(({ kind, canLast }) => (canLast ? kind : []))
 

@@ -15,7 +15,7 @@ import { isAudit } from '../../world/actions/action-properties.ts'
 import { withoutTrigger } from '../../world/actions/triggers.ts'
 import { EVENT_KINDS } from '../../world/trace/event-schema.ts'
 import { drawMix } from '../clusters/workload.ts'
-import { type FaultSpace, hasV3, selectPeriod, toMicros } from '../faults/space.ts'
+import { allowsWrites, type FaultSpace, hasV3, selectPeriod, toMicros } from '../faults/space.ts'
 
 /** The percentage of the runs with a restart of etcd that get clients. Most bugs of storage need both. */
 const RESTART_PERCENT = 80
@@ -63,7 +63,7 @@ export function drawClients(
   scenario: Scenario,
   faults: readonly Step[],
 ): readonly Step[] {
-  if (faults.length === 0 || space.options.exclude?.includes('workload')) return []
+  if (faults.length === 0 || !allowsWrites(space)) return []
   // A test that asks for `wipe` expects to lose data.
   if (faults.some(({ wipe }) => wipe)) return []
   const { electionUs, firstLeaderAt } = selectPeriod(space)

@@ -9,6 +9,7 @@ import { DISK_PROCEDURES } from '../../sim/host/disk-steps.ts'
 import { EVENT_MACHINE } from '../../world/actions/triggers.ts'
 import { FAULT_SPECS, type FaultKind, type FaultSpec } from '../faults/catalogue.ts'
 import {
+  allowsWrites,
   createSteps,
   endOfSteps,
   type FaultSpace,
@@ -29,6 +30,8 @@ interface Context {
   readonly alias: (name: string) => string
   /** Returns a fault of the catalogue. Its length is in election timeouts. */
   readonly fault: (kind: (typeof KINDS)[number], host: string, length: number) => readonly Step[]
+  /** Returns steps that write keys, or none if the options exclude the workload. */
+  readonly writes: (steps: readonly Step[]) => readonly Step[]
   /** Starts steps after a number of election timeouts. */
   readonly after: (length: number, steps: readonly Step[]) => readonly Step[]
   /** Starts steps at an event, if that occurs within a number of election timeouts. */
@@ -154,12 +157,12 @@ const repeatReadRequest: Sequence = ({ random, alias, after }) => {
 }
 
 /** Cuts the leader off and sends it many writes, so that it rejoins with entries that never commit. */
-const strandWrites: Sequence = ({ random, alias, fault, after }) => {
+const strandWrites: Sequence = ({ random, alias, fault, writes, after }) => {
   const old = alias('old')
   return after(0, [
     select('leader', old),
     ...fault('isolate', old, random.between(3, 6)),
-    ...sendPuts(old, random.scaled(4, 24)),
+    ...writes(sendPuts(old, random.scaled(4, 24))),
   ])
 }
 
@@ -167,7 +170,7 @@ const strandWrites: Sequence = ({ random, alias, fault, after }) => {
  * Disconnects a follower until it needs a snapshot, and sometimes disturbs the transfer. Meanwhile
  * it has watchers that are synced, wait for a future revision or are catching up.
  */
-const leaveFollowerBehind: Sequence = ({ random, alias, fault, after, on }) => {
+const leaveFollowerBehind: Sequence = ({ random, alias, fault, writes, after, on }) => {
   const [lagging, length] = [alias('lagging'), random.between(3, 8)]
   const watch = (revision: number) =>
     random.chance(60) ? [etcdctl(`watch k --prefix --rev=${revision}`, lagging)] : []
@@ -185,23 +188,26 @@ const leaveFollowerBehind: Sequence = ({ random, alias, fault, after, on }) => {
     ...after(0, [select('follower', lagging), ...watch(0), ...watch(DISTANT_REVISION)]),
     // The watches of etcdctl end when their member loses its leader, so only a pause preserves them.
     ...after(0.5, fault(random.pick(['isolate', 'pause', 'pause', 'crash']), lagging, length)),
-    ...after(2, sendPuts('leader', 6)),
+    ...after(2, writes(sendPuts('leader', 6))),
     ...on(SNAPSHOT_SENT, length + 5, [...watch(random.scaled(1, 64)), ...watch(DISTANT_REVISION)]),
     ...(random.chance(50) ? on(when, length + 5, disturbance) : []),
   ]
 }
 
 /** Cuts off a follower whose client waits for a lock, so that it learns of the release from a snapshot. */
-const leaveWaiterBehind: Sequence = ({ random, alias, fault, after }) => {
+const leaveWaiterBehind: Sequence = ({ random, alias, fault, writes, after }) => {
   const lagging = alias('lagging')
   return [
-    ...after(0, [select('follower', lagging), etcdctl(`put ${lagging}/holder 1`, 'leader')]),
-    ...after(0.5, [etcdctl(`lock ${lagging}`, lagging)]),
+    ...after(0, [
+      select('follower', lagging),
+      ...writes([etcdctl(`put ${lagging}/holder 1`, 'leader')]),
+    ]),
+    ...after(0.5, writes([etcdctl(`lock ${lagging}`, lagging)])),
     ...after(2, [
       ...fault('isolate', lagging, random.between(3, 6)),
-      etcdctl(`del ${lagging}/holder`, 'leader'),
+      ...writes([etcdctl(`del ${lagging}/holder`, 'leader')]),
     ]),
-    ...after(3, sendPuts('leader', 6)),
+    ...after(3, writes(sendPuts('leader', 6))),
   ]
 }
 
@@ -273,6 +279,7 @@ export function drawSequences(space: FaultSpace, random: Random): readonly Step[
           random.between(1, 100) / 100,
           toUs(length),
         ),
+      writes: (list) => (allowsWrites(space) ? list : []),
       after: (length, list) => startSteps({ at: at + toUs(length) }, list),
       on(events, within, list, nth) {
         const when = Array.isArray(events) ? events.map(onMembers) : onMembers(events)
@@ -304,7 +311,7 @@ export const drawPatientRequests = (
     const client = { to, from: 'operator', timeout: '5m' }
     // A member proposes a write, asks for a read index, and forwards a question about a lease.
     const requests: Step[] = [
-      { put: { key: PROBED_KEY, ...client } },
+      ...(allowsWrites(space) ? [{ put: { key: PROBED_KEY, ...client } }] : []),
       { get: { key: PROBED_KEY, ...client } },
     ]
     if (hasV3(space)) requests.push({ etcdctl: { run: 'lease timetolive 1', ...client } })

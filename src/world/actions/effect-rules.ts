@@ -118,7 +118,11 @@ const RULES: {
 
   start(core, { machine }) {
     const { power, config } = core.machineByName(machine)
-    return now(power === 'on' || config?.bare === true, `${machine} had not finished booting`)
+    const reason =
+      power === 'off'
+        ? `${machine} was powered off. Use a "boot" step, which takes "flags" too`
+        : `${machine} had not finished booting`
+    return now(power === 'on' || config?.bare === true, reason)
   },
   respawn: onRespawn,
   upgrade(core, { machine, etcdVersion }) {

@@ -21,7 +21,7 @@ export interface Effect {
   /** The number of packets, dials, connections, processes or disk operations. */
   touched: number
   /** Why the action has had no effect, if `touched` is 0: a clause such as `m1 was not paused`. */
-  readonly reason: string
+  reason: string
   /** True if the action cannot touch anything after it has been applied. */
   readonly isFinal: boolean
 }
@@ -80,10 +80,15 @@ export class Effects {
     if (effect !== undefined) effect.touched += 1
   }
 
-  /** Adds to an applied action's count whatever it has touched outside the simulation. */
-  countFor(action: Action, touched: number): void {
+  /**
+   * Adds to an applied action's count whatever it has touched outside the simulation.
+   * @param reason Replaces the effect's `reason`.
+   */
+  countFor(action: Action, touched: number, reason?: string): void {
     const effect = this.all.findLast((one) => one.action === action)
-    if (effect !== undefined) effect.touched += touched
+    if (effect === undefined) return
+    effect.touched += touched
+    effect.reason = reason ?? effect.reason
   }
 
   /** Increments the count of each active fault that satisfies a predicate. */

@@ -2,7 +2,7 @@
 
 import { hasFailed, type RequestOutcome } from '../../../analysis/requests/outcome.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
-import type { SimTime } from '../../../base/time.ts'
+import { NEVER, type SimTime } from '../../../base/time.ts'
 import { withoutTrigger } from '../../../world/actions/triggers.ts'
 import {
   type EventPattern,
@@ -12,9 +12,11 @@ import {
 } from '../../../world/pattern.ts'
 import { EVENT_KINDS, eventDomainsOf, type Format } from '../../../world/trace/event-schema.ts'
 import type { Assertion, Timing } from '../../scenario/scenario.ts'
-import { deadlineOf, isNegative } from '../../scenario/timing.ts'
+import { deadlineOf, isHistoryAssertion, isNegative } from '../../scenario/timing.ts'
 import type { RunView } from '../run-view.ts'
 import { formatTimeMs } from './actual.ts'
+import { bindAlias } from './bind-machines.ts'
+import { canMatchKind, matchesEvent } from './history.ts'
 import { mayHaveBeenWritten } from './key-history.ts'
 
 /** An assertion of an expectation that has held. */
@@ -43,7 +45,28 @@ export function findVacuity(subject: Subject, view: RunView): string | undefined
     const { checked } = view.checks.results.find(({ name }) => name === assertion.invariant) ?? {}
     return checked === 0 ? `the invariant ${assertion.invariant} had nothing to check` : undefined
   }
-  return view.isTraceComplete ? explainAbsence(subject, view) : undefined
+  if (!view.isTraceComplete) return undefined
+  return explainAbsence(subject, view) ?? explainEarlyMatch(subject, view)
+}
+
+/** Explains why a `by` without `since` says nothing about the steps in its window: the boot has met it. */
+function explainEarlyMatch({ assertion, timing }: Subject, view: RunView): string | undefined {
+  if (timing.kind !== 'by' || timing.from !== undefined) return undefined
+  if (!isHistoryAssertion(assertion) || 'id' in assertion) return undefined
+  if (assertion.kind === 'event' && assertion.count !== null) return undefined
+  const stepAt = view.scenario.steps.reduce((first, { at }) => Math.min(first, at), NEVER)
+  if (stepAt >= timing.until) return undefined
+  const kinds = new Set(EVENT_KINDS.filter((kind) => canMatchKind(assertion, kind)))
+  let lastAt: SimTime | undefined
+  for (const record of view.eventsOfKind(kinds)) {
+    if (record.t > timing.until) break
+    const bound = bindAlias(assertion, view.aliases, record)
+    if ('id' in bound || !matchesEvent(bound, record)) continue
+    if (record.t >= stepAt) return undefined
+    lastAt = record.t
+  }
+  if (lastAt === undefined) return undefined
+  return `its last match, at ${formatTimeMs(lastAt)}, precedes the first step, at ${formatTimeMs(stepAt)}. If you mean that match, add "since: 0s"`
 }
 
 /** Explains why something whose absence is asserted had no chance to appear. */

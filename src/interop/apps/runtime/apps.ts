@@ -74,6 +74,8 @@ export class RunningApp {
   isFinished = false
   /** True once the application has been stopped permanently. */
   isStopped = false
+  /** True if the test has stopped the application because its `duration` had elapsed. */
+  hasOutlastedRun = false
 
   constructor(spec: AppSpec) {
     this.spec = spec
