@@ -37,7 +37,12 @@ import {
   isForwardedInput,
   onForwardRetryTimer,
 } from './api/v3/forward-to-leader.ts'
-import { LEASE_EXPIRY_TIMER, onLeaseExpiryTimer, raceOverdueScan } from './api/v3/lease-expiry.ts'
+import {
+  LEASE_EXPIRY_TIMER,
+  listLeaseLimits,
+  onLeaseExpiryTimer,
+  raceOverdueScan,
+} from './api/v3/lease-expiry.ts'
 import { LEADER_TRANSFER_TIMER, onLeaderTransferTimer } from './api/v3/maintenance.ts'
 import { cancelClientCalls, handleStreamInput } from './api/v3/serve.ts'
 import { LEADER_MONITOR_TIMER, onLeaderMonitorTimer } from './api/v3/stream.ts'
@@ -285,7 +290,8 @@ function fastForwardLimits(server: Server, system: System): readonly number[] {
   )
   // A segment ends only at a snapshot, so this limit matters only for a cycle that has one.
   const segmentLeft = SEGMENT_ENTRIES - (driver.snapshotIndex - driver.wal.segment.startIndex)
-  return [entriesLeft, Math.max(0, segmentLeft - snapshotCountOf(config)), ...expiry]
+  const segment = Math.max(0, segmentLeft - snapshotCountOf(config))
+  return [entriesLeft, segment, ...expiry, ...listLeaseLimits(server)]
 }
 
 function handleResponse(server: Server, input: ProgramInput, system: System): void {

@@ -69,6 +69,24 @@ test('skipping a pause with a full receive buffer does not change the run', () =
   expect(skipped).toBe(simulate(config, pause, [minutes(61)], true))
 })
 
+test.for([[[]], [['--experimental-enable-lease-checkpoint']]])(
+  'the renewals of one lease are not skipped past the deadlines of another, with the flags %j',
+  ([flags]) => {
+    const steps = [
+      { at: '5s', etcdctl: 'lease grant 60', as: 'renewed' },
+      { at: '6s', etcdctl: 'lease keep-alive $renewed' },
+      { at: '20s', put: { key: '/k', value: 'a', ttl: 1500 } },
+    ]
+    const cluster = { size: 1, flags }
+    const config = compile(scenario({ 'etcd-version': '3.5', cluster, steps, duration: '1h' }), {})
+
+    const skipped = simulate(config, [], [hours(1)], false)
+
+    expect(skipped).toContain('"kind":"lease.expired"')
+    expect(skipped).toBe(simulate(config, [], [hours(1)], true))
+  },
+)
+
 /** Returns a cluster with a skewed follower and a key, in which a bug replaces `expiry.dueBy`. */
 function withCutoff(version: string, ttl: number, dueBy: ExpiryRules['dueBy']) {
   const bugs = [{ name: 'cutoff', hooks: { expiry: { dueBy } } }]

@@ -120,6 +120,17 @@ function scheduleScan(server: ApiMember, system: System): void {
   system.setTimer(LEASE_EXPIRY_TIMER, 0, calls.scanDueUs - now)
 }
 
+/**
+ * Returns the time from the next scan to each expiry and checkpoint. The scans for a lease that a client
+ * renews are periodic, so a fast-forward would otherwise carry them past the deadlines of other leases.
+ */
+export function listLeaseLimits(server: ApiMember): readonly Micros[] {
+  return [...server.backend.leases.byId.values()]
+    .flatMap((lease) => [revocationDueUs(server, lease), lease.nextCheckpointUs])
+    .map((dueUs) => dueUs - server.calls.scanDueUs)
+    .filter(Number.isFinite)
+}
+
 export function onLeaseExpiryTimer(server: ApiMember, system: System, key: number): void {
   if (key === OVERTAKEN_KEY) proposeOvertakenRevokes(server, system)
   else startRevocations(server, scanLeases(server, system), system)
