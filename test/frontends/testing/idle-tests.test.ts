@@ -1,4 +1,4 @@
-// Mistakes in a test that would otherwise let it pass, or fail with a misleading error.
+// Errors in a test that would otherwise let it pass, or fail with a misleading message.
 
 import { describe, expect, test } from 'vitest'
 import {
