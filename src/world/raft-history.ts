@@ -48,6 +48,8 @@ export interface ObservedMember extends RaftStatus {
   readonly overwritten: readonly RaftEntryView[]
   /** The member's oldest leases. Empty once it has stopped. */
   readonly leases: readonly ObservedLease[]
+  /** The number of all its leases, including those that `leases` omits. */
+  readonly leaseCount: number
 }
 
 /** A Raft message between two machines. */

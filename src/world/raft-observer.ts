@@ -26,8 +26,8 @@ import type { LogItem, ObservedMember, ObservedMessage, RaftHistory } from './ra
 
 /** The number of `LogItem`s that are kept from the end of each log. */
 const LOG_WINDOW = 24
-/** The number of leases that are kept of each member. */
-const MAX_LEASES = 3
+/** The number of leases that are kept of each member. A view chooses a few of them. */
+const MAX_LEASES = 32
 /**
  * The maximum number of log entries read in one observation. Fast-forwarding can append thousands
  * of periodic entries at once.
@@ -148,6 +148,7 @@ export class RaftObserver implements CoreObserver {
           log,
           overwritten: [],
           leases: [],
+          leaseCount: 0,
         })
       }
       return
@@ -163,11 +164,12 @@ export class RaftObserver implements CoreObserver {
     const isIdle = status.role === 'leader' || machine.paused
     const timer = isIdle ? null : this.readTimer(process, view, previous?.timer ?? null)
     const leases = readLeases(view, machine)
-    const text = JSON.stringify([status, leases])
+    const { leaseCount = 0 } = view
+    const text = JSON.stringify([status, leases, leaseCount])
     if (text === seen?.status && log === previous?.log && timer === previous.timer) return
     this.seen.set(name, { process: process.id, status: text })
     const overwritten = findOverwritten(view, previous)
-    this.record(name, { ...status, isRunning: true, timer, log, overwritten, leases })
+    this.record(name, { ...status, isRunning: true, timer, log, overwritten, leases, leaseCount })
   }
 
   private record(machine: string, state: Omit<ObservedMember, 't' | 'seq'>): void {

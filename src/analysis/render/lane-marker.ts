@@ -151,6 +151,8 @@ const roleLabel = (role: string, term: number): Label =>
 
 /** Returns the label of an event that has no row of its own, but that a narration refers to. */
 export function formatNarratedEvent(event: TraceEvent): string {
+  // The ID means nothing to the reader of a lesson, and that of etcd 0.4 is synthetic.
+  if (event.kind === 'cluster.id-learned') return 'learns its cluster'
   if (event.kind !== 'journal.line') return formatEvent(event)
   // Strip the log prefix: the row already shows the time.
   return `log: ${summarizeJsonLogLine(event.text) ?? event.text.replace(/^.*? \| /, '')}`

@@ -39,6 +39,7 @@ export function inspectRaft({ phase }: EtcdServer): RaftView | undefined {
     lastIndex: lastIndex(log),
     status: (machineOf) => statusOf(server, machineOf),
     leases: (limit) => listLeases(server, limit),
+    leaseCount: server.backend.leases.byId.size,
     termAt: (index) => (has(index) ? termAt(log, index) : -1),
     entryAt(index, machineOf) {
       const [entry] = has(index) ? readEntries(log, index, index + 1, Infinity) : []

@@ -66,6 +66,7 @@ export interface RaftView {
   readonly status: (machineOf: MachineResolver) => RaftStatus
   /** Returns the oldest `limit` leases. Absent for etcd 0.4. */
   readonly leases?: (limit: number) => readonly LeaseView[]
+  readonly leaseCount?: number
   /** Returns the term of the entry at `index`, or -1 if the index is not in the log. */
   readonly termAt: (index: number) => number
   /** Returns the entry at `index`, or undefined if the index is not in the log. */

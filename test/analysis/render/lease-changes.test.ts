@@ -1,4 +1,6 @@
+import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { parse } from 'yaml'
 import { findKeyEvents } from '../../../src/analysis/render/playback/key-events.ts'
 import { buildWalkRows } from '../../../src/analysis/render/walk/rows.ts'
 import { renderWalkthrough } from '../../../src/harness/view/walk.ts'
@@ -22,7 +24,7 @@ const PUT = { at: '5s', put: { key: '/svc', value: 'a', ttl: 5 } } as const
 
 test('shows the TTL of a write, its grant and its expiry once, although a member replays them', () => {
   expect(aboutLeases({ steps: [PUT, { at: '5.05s', crash: 'follower', duration: '7s' }] })).toEqual(
-    ['grants lease ID, TTL 5s', 'writes /svc: a, TTL 5s', '/svc expires with its lease'],
+    ['grants lease ID for 5s', 'writes /svc: a, TTL 5s', '/svc expires with its lease'],
   )
 })
 
@@ -30,7 +32,7 @@ test('shows and captions the restart of a TTL by a new leader', () => {
   const input = { steps: [PUT, { at: '7s', crash: 'leader' }] }
   const captions = findKeyEvents([...run(input).trace], new Set(['m1', 'm2', 'm3']))
 
-  expect(aboutLeases(input)).toContain('restarts the TTL of /svc at 6s')
+  expect(aboutLeases(input)).toContain('restarts the TTL of /svc: 6s left')
   expect(captions.at(-1)?.text).toMatch(/^On m\d, \/svc expires with its lease\.$/)
 })
 
@@ -39,9 +41,36 @@ test('does not claim that a key is gone if its revocation cannot commit', () => 
 
   expect(aboutLeases({ steps }).slice(2)).toEqual([
     'the lease of /svc expires, but is not revoked yet',
-    'restarts the TTL of /svc at 6s',
+    'restarts the TTL of /svc: 6s left',
     '/svc expires with its lease',
   ])
+})
+
+const readFixture = (name: string): ScenarioInput =>
+  parse(readFileSync(`test/fixtures/leases/${name}.yaml`, 'utf8'))
+
+test('shows a revocation whose term and index a restored cluster reuses', () => {
+  const expiries = aboutLeases(readFixture('restore')).filter((label) => /expires/.test(label))
+
+  expect(expiries).toEqual(['/k expires with its lease', '/k expires with its lease'])
+})
+
+test.each([
+  { steps: [PUT, { at: '9.5s', crash: 'followers', duration: '20s' }], duration: '45s' },
+  readFixture('retry-transfer'),
+])('says that a lease had expired if its revocation is late (%#)', (input) => {
+  expect(aboutLeases(input)).toContainEqual(expect.stringMatching(/^revokes expired lease ID/))
+})
+
+test('spells a grant the same way on a follower that a paragraph names', () => {
+  const grants = ['m1', 'm2', 'm3'].flatMap((machine) => {
+    const narration = [
+      { step: 1, text: 'Look.', when: { kind: 'lease.granted', machine } } as const,
+    ]
+    return labelsOf({ steps: [PUT], narration }).filter((label) => label.startsWith('grants'))
+  })
+
+  expect(new Set(grants)).toEqual(new Set(['grants lease ID for 5s']))
 })
 
 test('counts the leases that a new leader restarts together', () => {
@@ -60,7 +89,7 @@ test('shows one row for all renewals of a lock, and the key that its release del
   const report = renderWalkthrough(run({ steps }), { width: 100, explain: true }).join('\n')
 
   expect(aboutLeases({ steps })).toEqual([
-    'grants lease ID, TTL 3s',
+    'grants lease ID for 3s',
     'keep-alives',
     'revokes lease ID, which deletes /l/ID',
   ])
@@ -84,7 +113,7 @@ test('shows a grant only with `ttls`, and an expiry with any part', () => {
       narration: [{ step: 1, text: 'Write.', when: { kind: 'raft.became-leader' }, show: [part] }],
     })
 
-  expect(shown('ttls')).toEqual(['grants lease ID, TTL 5s', '/svc expires with its lease'])
+  expect(shown('ttls')).toEqual(['grants lease ID for 5s', '/svc expires with its lease'])
   expect(shown('terms')).toEqual(['/svc expires with its lease'])
 })
 

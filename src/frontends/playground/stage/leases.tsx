@@ -4,6 +4,7 @@ import type { ObservedLease } from '../../../world/raft-history.ts'
 import { formatTtl } from '../dock/registry-card.tsx'
 import type { Size } from '../size.ts'
 import { currentFrame } from '../state.ts'
+import { MAX_LEASES } from './picture/choose-leases.ts'
 import { truncate } from './raft/layout.ts'
 import { members } from './raft/state.ts'
 
@@ -13,14 +14,17 @@ export function formatLeaseTtl({ expiresAt }: ObservedLease, now: SimTime): stri
   return expiresAt <= now ? 'expired' : formatTtl(expiresAt - now)
 }
 
-/** Lists the leases that the leader counts down, at the foot of a view of the whole state. */
+/** Lists the leader's leases that expire first, at the foot of a view of the whole state. */
 export function LeaseLine({ width, height }: Size) {
   const { t } = currentFrame.value
-  const parts = [...members.value].flatMap(([name, { leases }]) => {
+  const parts = [...members.value].flatMap(([name, { leases, leaseCount }]) => {
     const counted = leases
       .filter(({ expiresAt }) => expiresAt !== null)
+      .toSorted((a, b) => (a.expiresAt ?? 0) - (b.expiresAt ?? 0))
+      .slice(0, MAX_LEASES)
       .map((lease) => `${nameLease(lease.id, lease.keys)} ${formatLeaseTtl(lease, t)}`)
-    return counted.length === 0 ? [] : `Leases on ${name}: ${counted.join('; ')}`
+    const more = leaseCount > MAX_LEASES ? `; +${leaseCount - MAX_LEASES} more` : ''
+    return counted.length === 0 ? [] : `Leases on ${name}: ${counted.join('; ')}${more}`
   })
   return parts.length === 0 ? null : (
     <text class="small aside" x={width / 2} y={height - 8} data-testid="leases">

@@ -190,9 +190,10 @@ function MemberList({ layout: { top, cell }, name, member }: MemberProps) {
 /** Draws each lease with its keys and its remaining time. One that has just ended is crossed out. */
 function Leases({ layout: { top, cell }, content: { leases, frame }, name }: ColumnProps) {
   const width = Math.min(280, cell - 16)
+  const { shown = [], omitted = 0 } = leases.get(name) ?? {}
   return (
     <>
-      {leases.get(name)?.map((lease, position) => {
+      {shown.map((lease, position) => {
         const { id, keys, hasEnded, expiresAt } = lease
         const ttl = hasEnded ? 'lease ended' : formatLeaseTtl(lease, frame.t)
         return (
@@ -216,6 +217,11 @@ function Leases({ layout: { top, cell }, content: { leases, frame }, name }: Col
           </g>
         )
       })}
+      {omitted > 0 && (
+        <text class="small quiet" y={top.leases + shown.length * LEASE + 20}>
+          {`+${omitted} more`}
+        </text>
+      )}
     </>
   )
 }

@@ -16,11 +16,11 @@ import { chooseColumns, entryAt } from '../../../../analysis/render/playback/raf
 import { membersAt } from '../../../../analysis/render/playback/raft-state.ts'
 import type { PlaybackStep } from '../../../../analysis/render/playback/steps.ts'
 import { formatQuorumSize } from '../../../../base/majority.ts'
-import type { SimTime } from '../../../../base/time.ts'
 import type { ObservedMember } from '../../../../world/raft-history.ts'
 import type { PlaygroundRun } from '../../play.ts'
 import { clustersAt, type FrameCluster } from '../../quorum.ts'
 import { findBlockedLinks } from '../stage-parts.tsx'
+import { chooseLeases } from './choose-leases.ts'
 import { stackArrows } from './layout.ts'
 
 export type Content = ReturnType<typeof readContent>
@@ -71,7 +71,9 @@ export function readContent(run: PlaygroundRun, step: PlaybackStep, cursor: numb
     leases: new Map(
       [...(hasPart(show, 'ttls') ? members : [])].map(([name, now]) => [
         name,
-        listLeases(playback.raft?.members[name] ?? [], now, before?.t ?? frame.t),
+        chooseLeases(playback.raft?.members[name] ?? [], now, before?.t ?? frame.t, [
+          ...members.values(),
+        ]),
       ]),
     ),
     key: listParts(show, 'value').find(({ value }) => isWritten(value))?.value,
@@ -85,19 +87,6 @@ export function readContent(run: PlaygroundRun, step: PlaybackStep, cursor: numb
     },
     outlines: listOutlines(show, memberLists),
   }
-}
-
-/** Returns a member's leases, and the latest that its process has lost since the time `since`. */
-function listLeases(states: readonly ObservedMember[], now: ObservedMember, since: SimTime) {
-  const past = states.slice(0, states.indexOf(now) + 1)
-  const first = past.findLastIndex(({ t, isRunning }) => t <= since || !isRunning)
-  const seen = past.slice(Math.max(0, first)).flatMap(({ leases }) => leases)
-  const all = [...new Map(seen.map((lease) => [lease.id, lease])).values()].map((lease) => ({
-    ...lease,
-    hasEnded: now.leases.every(({ id }) => id !== lease.id),
-  }))
-  const lastEnded = all.findLast(({ hasEnded }) => hasEnded)
-  return all.filter((lease) => !lease.hasEnded || lease === lastEnded)
 }
 
 /** Adds the terms if a cluster has several leaders, because only they tell which one is outdated. */

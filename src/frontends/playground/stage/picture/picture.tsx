@@ -144,7 +144,12 @@ function measure(content: Content, isNarrow: boolean): BandHeights {
     votes: hasPart(show, 'votes') && !hasPart(show, 'last-entries') && 54,
     exits: hasPart(show, 'exits') && 30,
     members: hasPart(show, 'members') && 48,
-    leases: Math.max(0, ...[...content.leases.values()].map(({ length }) => length)) * LEASE,
+    leases: Math.max(
+      0,
+      ...[...content.leases.values()].map(
+        ({ shown, omitted }) => shown.length * LEASE + (omitted > 0 ? 28 : 0),
+      ),
+    ),
     logs: Math.max(0, ...logs.map(({ columns }) => columns.length)) * ENTRY,
     'last-entries': hasPart(show, 'last-entries') && (content.comparison ? 96 : 54),
     value: content.key !== undefined && 84,
