@@ -13,15 +13,12 @@ const forbid = (...kinds: Invariant<null>['kinds']): Invariant<null> => ({
   onEvent: () => 'It has happened.',
 })
 
-test.for(['0.4', '3.6'] as const)('a store that empties does so on etcd %s', (version) => {
+test.for(['0.4', '3.6'] as const)('a store that empties does so on etcd %s', async (version) => {
   const steps = [{ at: '8s', put: { key: '/svc/a', value: 'x', ttl: 5 } }]
   // With 3.6, seed 19 draws a sequence of faults that has writes.
   const options = { seed: 17, runs: 4, faults: { exclude: ['workload'] } } as const
 
-  return check(
-    { 'etcd-version': version, cluster: 3, steps },
-    { ...options, properties: [isEmpty] },
-  )
+  await check({ 'etcd-version': version, cluster: 3, steps }, { ...options, properties: [isEmpty] })
 })
 
 test.for(['0.4', '3.6'] as const)('no property sees an event of an audit on etcd %s', (version) => {

@@ -48,7 +48,7 @@ describe('a property that a body builds', () => {
 })
 
 describe('check watches the bugs of its scenario', () => {
-  const idle = { cluster: 1, bugs: ['local-leader-read'] } satisfies ScenarioInput
+  const idle = { cluster: 1, bugs: ['local-leader-read'] }
   const options = { seed: 1, runs: 2, faults: false } as const
   const message = 'The bug "local-leader-read" changed no decision'
 
