@@ -12,9 +12,10 @@ import { nameExemptions } from './subjects.ts'
 const isFault = ({ as }: Step) => `${as}`.startsWith('fault')
 
 /** @param members Those that the model of a lifecycle predicts for the end. */
-function runCase(name: string, members?: readonly string[]): CaseResult {
+function runCase(name: string, members?: readonly string[], version?: string): CaseResult {
   const file = `test/fixtures/false-alarms/${name}.yaml`
-  const whole = documentFromText(readFileSync(file, 'utf8'), { file, read: () => undefined })
+  const saved = documentFromText(readFileSync(file, 'utf8'), { file, read: () => undefined })
+  const whole = version ? edit(saved, [set(['etcd-version'], version)]) : saved
   const { steps = [] } = whole.input
   const [own, faults] = [steps.filter((step) => !isFault(step)), steps.filter(isFault)]
   const first = runGeneratedBaseline(edit(whole, [set(['steps'], own)]), {}, members)
@@ -99,8 +100,28 @@ test.each(['proxy-refresh-after-power-loss', 'former-sole-voter-elects-itself'])
 )
 
 test('on 3.4, a new member may exit for a heartbeat that was meant for its predecessor', () => {
-  const { run, exemptions } = runCase('replaced-under-blocked-leader')
+  const { run, exemptions } = runCase('replaced-through-current-follower')
 
   expect(run.failures).toEqual([])
-  expect(exemptions).toMatchObject([{ kind: 'exit', error: expect.stringContaining('tocommit') }])
+  expect(exemptions).toMatchObject([
+    {
+      error: expect.stringContaining('tocommit'),
+      cause: { text: expect.stringContaining('removes member') },
+    },
+  ])
 })
+
+test.each(['3.4', '3.5'])(
+  'on %s, a joiner may panic after a stale member list has given it a removed ID',
+  (version) => {
+    const { run, exemptions } = runCase('replaced-under-blocked-leader', undefined, version)
+
+    expect(run.failures).toEqual([])
+    expect(exemptions).toMatchObject([
+      {
+        error: expect.stringContaining('tocommit'),
+        cause: { text: expect.stringContaining('stale member list') },
+      },
+    ])
+  },
+)

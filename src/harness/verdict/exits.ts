@@ -1,15 +1,22 @@
 // Finds the cause of each error exit of etcd. An exit without one fails any run, even if a restart
 // repairs it. A fault is a cause only if it has touched the process, its disk, or a host that it
 // needed. docs/reference/exemptions.md shows the table.
+//
+// A search compares each run with its baseline, so a new exit may also follow from a step that the
+// faults have put out of order. A written scenario has no baseline, and the same exit may be its own
+// mistake. There, only a fault is a cause, and it must lie between the process and what it needed.
 
 import type { Cause } from '../../analysis/invariants/cause.ts'
 import type { KnownBug } from '../../analysis/invariants/known-bugs.ts'
+import { hostOf } from '../../base/address.ts'
 import { DNS_ERROR } from '../../base/text/dns-error.ts'
-import type { SimTime } from '../../base/time.ts'
+import { ms, type SimTime } from '../../base/time.ts'
 import { SEGMENT_ENTRIES } from '../../etcd/server/files/wal.ts'
 import type { DiscoveryFailureReason } from '../../etcd/shared/discovery-event.ts'
 import type { MemberFile } from '../../sim/host/disk.ts'
-import { changesLog } from '../../world/actions/action-properties.ts'
+import { changesLog, isFault } from '../../world/actions/action-properties.ts'
+import { disturbs } from '../../world/actions/active-faults.ts'
+import { isMemberChange } from '../../world/actions/member-changes.ts'
 import { listHosts } from '../../world/actions/role-aliases.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
@@ -19,8 +26,13 @@ import {
   findRecovery,
   listDisturbances,
   SETTLE_US,
+  SLACK_US,
 } from '../engine/disturbances.ts'
-import { findLastReconfiguration } from '../engine/reconfigurations.ts'
+import {
+  findLastReconfiguration,
+  listReconfigurations,
+  namesMachine,
+} from '../engine/reconfigurations.ts'
 import type { RecordOf } from '../engine/run-view.ts'
 import { recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
@@ -36,6 +48,8 @@ export type ErrorExit = ReturnType<typeof listErrorExits>[number]
 /** What led to an exit. */
 interface History extends ErrorExit {
   readonly run: Simulation
+  /** True if the author has chosen every fault, and no baseline shows what the steps do without them. */
+  readonly isWritten: boolean
   /** The disturbances that began before the exit, in the order of their ends. */
   readonly earlier: readonly Disturbance[]
   /** The start of the process that has exited. */
@@ -51,6 +65,30 @@ type Explanation = (history: History) => Cause | undefined
 
 const endOf = ({ until, recoveredAt }: Disturbance) =>
   recoveredAt < Infinity ? recoveredAt : until
+
+/** etcd's timeouts, and the time that a machine takes to start it, are longer than this. */
+const HARMLESS_DELAY_US = ms(100)
+
+const isHarmless = ({ action }: Disturbance): boolean =>
+  action.kind === 'duplicate' ||
+  ((action.kind === 'delay' || action.kind === 'slow-disk') && action.byUs < HARMLESS_DELAY_US)
+
+/** Returns true if a disturbance affects one of two hosts as a whole, or the link between them. */
+const separates = ({ action }: Disturbance, a: string, b: string): boolean =>
+  isFault(action)
+    ? disturbs(action, a, b)
+    : listHosts(action).every((host) => [a, b, '*'].includes(host))
+
+/** Marks an explanation that names only a step, and so is none in a written scenario. */
+const inSearch =
+  (explain: Explanation): Explanation =>
+  (history) =>
+    history.isWritten ? undefined : explain(history)
+
+const findLeaderAt = (run: Simulation, at: SimTime) =>
+  recordsOf(run, 'raft.became-leader').findLast(
+    ({ t, machine }) => t <= at && !isDiscoveryHost(machine),
+  )?.machine
 
 const listOwn = ({ machine, earlier }: History): readonly Disturbance[] =>
   earlier.filter(({ action }) => 'machine' in action && action.machine === machine)
@@ -74,7 +112,11 @@ const lostData: Explanation = (history) =>
  * A leader has not applied the removal of the machine's former member, and still sends that member's
  * heartbeats to the same address. etcd 3.4 does not check for whom a message is meant.
  *
- * Source: etcd v3.4.23, etcdserver/server.go, Process. Not compared with a run of real etcd.
+ *     leader    blocked ---------------------------- heartbeat for A
+ *     follower  removes A, adds B    sends its list
+ *     machine   wiped                starts as B     panics
+ *
+ * Source: etcd v3.4.23, etcdserver/server.go, Process. Real 3.4.23 panicked in two runs of two.
  */
 const gotPredecessorsHeartbeat: Explanation = ({ run, machine, start, at }) => {
   if (findProfile(run, machine, start.seq).checksMessageRecipient) return undefined
@@ -82,7 +124,7 @@ const gotPredecessorsHeartbeat: Explanation = ({ run, machine, start, at }) => {
   const removal = removals.findLast(
     ({ seq, event }) => event.peerMachine === machine && seq < start.seq,
   )
-  const leader = recordsOf(run, 'raft.became-leader').findLast(({ t }) => t <= at)?.machine
+  const leader = findLeaderAt(run, at)
   if (removal === undefined || leader === undefined) return undefined
   const isQueued = recordsOf(run, 'membership.queued', leader).some(({ t }) => t <= at)
   const isApplied = removals.some(
@@ -161,32 +203,47 @@ const sawPeerRestart: Explanation = ({ earlier, start, explainFailedPeer }) =>
   earlier.findLast((one) => !isOfService(one) && one.recoveredAt > Math.max(one.until, start.t))
     ?.cause ?? explainFailedPeer()
 
-/** A joining machine may ask any member. A fault of the service affects only a member that waits for it. */
-const missedPeers: Explanation = (history) => {
-  const { machine, earlier, start, explainFailedPeer } = history
+/**
+ * Returns why the peers of a joining machine have not served it. A fault of the service affects only a
+ * member that waits for it.
+ * @param isInTheWay Selects the other faults that count in a written scenario. In a search, all do.
+ */
+function explainMissedPeers(history: History, isInTheWay: (one: Disturbance) => boolean) {
+  const { machine, earlier, start, isWritten, explainFailedPeer } = history
   const waits = history
     .listRequests()
     .filter((request) => request.client !== machine && request.endedAt + SETTLE_US >= start.t)
   const hasAffectedPeer = (one: Disturbance) =>
     isOfService(one)
       ? waits.some(({ at, endedAt }) => at <= one.recoveredAt && endedAt >= one.from)
-      : one.recoveredAt >= start.t
+      : one.recoveredAt >= start.t && (!isWritten || isInTheWay(one))
   return earlier.findLast(hasAffectedPeer)?.cause ?? explainFailedPeer()
 }
 
+const missedPeers = inSearch((history) => explainMissedPeers(history, () => true))
+
 /** A join of etcd 0.4 needs a leader, and the members may still count one that a step has removed. */
 const foundNoLeader: Explanation = (history) => {
-  const { run, start, at } = history
+  const { run, machine, start, at, isWritten } = history
   const outage = run.world.availability.outages.find(
     ({ from, until }) => from <= at && (until ?? at) >= start.t,
   )
+  const names = run.machines().map(({ name }) => name)
+  const peers = [
+    ...recordsOf(run, 'http.requested', machine),
+    ...recordsOf(run, 'http.failed', machine),
+  ]
+    .filter(({ seq, t }) => seq > start.seq && t <= at)
+    .map(({ event }) => event.to)
+    .filter((peer) => names.includes(peer) && !isDiscoveryHost(peer))
+  const leader = findLeaderAt(run, at)
+  const isInTheWay = (one: Disturbance) =>
+    peers.some(
+      (peer) => outage || separates(one, peer, machine) || separates(one, peer, leader ?? peer),
+    )
   const removal =
-    outage &&
-    run
-      .machines()
-      .map(({ name }) => findRemoval(run, name, at))
-      .find(Boolean)
-  return missedPeers(history) ?? (removal && toCause(removal))
+    outage && !isWritten ? names.map((name) => findRemoval(run, name, at)).find(Boolean) : undefined
+  return explainMissedPeers(history, isInTheWay) ?? (removal && toCause(removal))
 }
 
 /** Returns the response in which a peer has sent its member list to a joining machine. */
@@ -211,9 +268,75 @@ function findIndexOfPeer(history: History): number {
   return Math.max(loaded ?? 0, applied?.event.index ?? 0)
 }
 
-const lastReconfiguration: Explanation = ({ run, at }) => {
+/**
+ * A peer has not applied the removal of the machine's former member, and lists it at the same address.
+ * The machine takes that ID with an empty log, and a leader that is also behind sends it a commit index.
+ *
+ *     leader    blocked ------------ sends its list, with A    heartbeat for A
+ *     follower  removes A, adds B
+ *     machine   wiped                starts as A               panics
+ *
+ * Source: etcd v3.4.23, etcdserver/api/membership/cluster.go, ValidateClusterAndAssignIDs.
+ * Departure: real 3.4.23 took the ID too in two runs of two, but learnt of its removal first and exited.
+ */
+const tookRemovedId: Explanation = (history) => {
+  const { run, machine, start } = history
+  // The ID is in the WAL, so a later process has it too.
+  const joining = recordsOf(run, 'etcd.configured', machine).findLast(
+    ({ seq, event }) => seq <= start.seq && event.storedMemberId === '',
+  )
+  const join = { ...history, start: joining ?? start }
+  const list = findMemberList(join)
+  const removal = recordsOf(run, 'member.removed').find(
+    ({ seq, event }) =>
+      seq < join.start.seq &&
+      event.peerMachine === machine &&
+      list?.event.body.includes(`"id":${BigInt(`0x${event.peerId}`)}`),
+  )
+  if (list === undefined || removal === undefined) return undefined
+  const change = recordsOf(run, 'membership.applied', removal.machine).findLast(
+    ({ t }) => t <= removal.t,
+  )
+  if (findIndexOfPeer(join) >= (change?.event.index ?? 0)) return undefined
+  const text = `${list.event.from} sends ${machine} a stale member list, with the removed ID ${removal.event.peerId}`
+  return { at: list.t, text }
+}
+
+const lastReconfiguration = inSearch(({ run, at }) => {
   const step = findLastReconfiguration(run, at)
   return step && toCause(step)
+})
+
+const listPeerUrls = (run: Simulation, at: SimTime): readonly string[] =>
+  Object.values(run.world.membership.at(at)?.peerUrls ?? {}).flat()
+
+/**
+ * Returns the fault that has held up the last request to add or remove a peer URL. A fault of any voter
+ * can do that, because etcd rejects a change unless its members have been connected for 5 s.
+ *
+ *     8s crash m1, m2    10s member add m4    12s m4 starts and exits    15s the addition commits
+ */
+function findHoldUp({ run, earlier, start }: History, peerUrl: string): Cause | undefined {
+  const { membership } = run.world
+  const machine = membership.machineOf({ name: '', peerUrl }) ?? hostOf(peerUrl)
+  const isListed = (at: SimTime) => listPeerUrls(run, at).includes(peerUrl)
+  const change = listReconfigurations(run, start.t).findLast(({ request, isRemoval, event }) =>
+    isListed(start.t)
+      ? isRemoval && namesMachine(run, request, machine)
+      : request.includes(peerUrl) ||
+        (isMemberChange(event.action) && !isRemoval && event.action.machine === machine),
+  )
+  if (change === undefined) return undefined
+  // A request that has had its effect was not held up, even if a later one has undone it.
+  const lists = membership.history.filter(({ since }) => since >= change.t && since <= start.t)
+  if (lists.some(({ since }) => isListed(since) !== isListed(change.t))) return undefined
+  const voters = membership.at(change.t)?.voters ?? []
+  return earlier.findLast(
+    (one) =>
+      one.from <= change.t + SLACK_US &&
+      Math.max(one.recoveredAt, one.until + SETTLE_US) >= change.t &&
+      voters.some((a) => [...voters, 'operator'].some((b) => separates(one, a, b))),
+  )?.cause
 }
 
 /** A fault has kept the peers in `--initial-cluster` from answering, or all have been removed or moved. */
@@ -221,23 +344,39 @@ const lostAllPeers: Explanation = (history) => {
   const { run, machine, start, at } = history
   const isAtKnownUrl = (peer: string) =>
     recordsOf(run, 'etcd.configured', peer)
-      .findLast(({ t }) => t < start.t)
+      .findLast(({ t }, index) => t < start.t || (history.isWritten && index === 0))
       ?.event.peerUrls.some((url) => start.event.cluster.includes(url))
-  const peers = run.world.membership.at(at)?.members.filter((peer) => peer !== machine) ?? []
-  return (
-    missedPeers(history) ?? (peers.some(isAtKnownUrl) ? undefined : lastReconfiguration(history))
-  )
+  const members = run.world.membership.at(at)?.members ?? []
+  const peers = members.filter((peer) => peer !== machine && isAtKnownUrl(peer))
+  if (peers.length === 0) return missedPeers(history) ?? lastReconfiguration(history)
+  return explainMissedPeers(history, (one) => peers.some((peer) => separates(one, machine, peer)))
 }
 
 /** `--initial-cluster` differs from the committed member list, or the peer has not applied that list. */
 const joinedChangedCluster: Explanation = (history) => {
-  const { run, start, at } = history
+  const { run, earlier, start, at } = history
   const peer = findMemberList(history)?.event.from ?? ''
   const { members = [], since = 0 } = run.world.membership.at(at) ?? {}
   const change = recordsOf(run, 'membership.applied').findLast(({ t }) => t <= since)
-  const isBehind = findIndexOfPeer(history) < (change?.event.index ?? 0)
-  if (!isBehind && members.includes(peer) && !hasOutdatedPeers(run, start, at)) return undefined
-  return lastReconfiguration(history) ?? missedPeers(history)
+  const isBehind = findIndexOfPeer(history) < (change?.event.index ?? 0) || !members.includes(peer)
+  const isOutdated = hasOutdatedPeers(run, start, at)
+  if (!isBehind && !isOutdated) return undefined
+  if (!history.isWritten) return lastReconfiguration(history) ?? missedPeers(history)
+  if (isOutdated) {
+    const holdUps = listDisputedUrls(history).map((url) => findHoldUp(history, url))
+    return holdUps.every(Boolean) ? holdUps[0] : undefined
+  }
+  const leader = findLeaderAt(run, since)
+  return earlier.findLast(
+    (one) => one.recoveredAt + SETTLE_US >= since && separates(one, peer, leader ?? peer),
+  )?.cause
+}
+
+/** Lists the peer URLs that are in only one of `--initial-cluster` and the committed member list. */
+function listDisputedUrls({ run, start, at }: History): readonly string[] {
+  const listed = listPeerUrls(run, at)
+  const known = start.event.cluster.split(',').map((pair) => pair.slice(pair.indexOf('=') + 1))
+  return [...listed, ...known].filter((url) => listed.includes(url) !== known.includes(url))
 }
 
 const joinedOtherVersion: Explanation = (history) =>
@@ -264,11 +403,13 @@ const startedTwice: Explanation = ({ run, machine, start }) => {
   return count('process.started') - count('process.exited') > 1 ? toCause(start) : undefined
 }
 
-/** A machine may also fail to join because a step has removed it from the cluster, or failed to add it. */
+/** In a search, a machine may also fail to join because a step has removed it from the cluster, or failed to add it. */
 const orRemoval =
   (explain: Explanation): Explanation =>
   (history) => {
-    const removal = findRemoval(history.run, history.machine, history.at)
+    const removal = history.isWritten
+      ? undefined
+      : findRemoval(history.run, history.machine, history.at)
     return explain(history) ?? (removal && toCause(removal))
   }
 
@@ -293,6 +434,7 @@ const BY_ERROR: readonly (readonly [RegExp, Explanation])[] = [
   [/walpb: crc mismatch/, hadCorruptDisk],
   // Peers refuse a member that has forgotten its log, or it notices the gap itself.
   [/has already been bootstrapped|tocommit\(\d+\) is out of range/, lostData],
+  [/tocommit\(\d+\) is out of range/, tookRemovedId],
   [/tocommit\(\d+\) is out of range/, gotPredecessorsHeartbeat],
   [/backend from snapshot/, lostDatabase],
   [/wal: slice bounds out of range|state\.commit \d+ is out of range/, lostSnapshot],
@@ -306,8 +448,8 @@ const BY_ERROR: readonly (readonly [RegExp, Explanation])[] = [
   [DNS_ERROR, hadDnsFault],
   [/error validating peerURLs/, orRemoval(joinedChangedCluster)],
   [/incompatible with current running cluster/, joinedOtherVersion],
-  [/removed all voters/, forcedLearner],
-  [/address already in use/, startedTwice],
+  [/removed all voters/, inSearch(forcedLearner)],
+  [/address already in use/, inSearch(startedTwice)],
 ]
 
 function explainExit(history: History): Cause | undefined {
@@ -333,8 +475,9 @@ export const listDistinctExits = (run: Simulation): readonly ErrorExit[] =>
 /**
  * Returns the first exit without a cause, and those that were allowed before it, without repetitions.
  * @param intended The exits of the baseline, or those that the scenario asserts. Each allows its error on one machine, which a fault may change.
+ * @param isWritten See `History.isWritten`.
  */
-export function explainExits(run: Simulation, intended: readonly ErrorExit[]) {
+export function explainExits(run: Simulation, intended: readonly ErrorExit[], isWritten = false) {
   const exits = listErrorExits(run)
   const allowed: AllowedExit[] = []
   const shared = [...intended]
@@ -354,9 +497,17 @@ export function explainExits(run: Simulation, intended: readonly ErrorExit[]) {
       return (outage?.[1] ?? bug)?.cause
     }
     const earlier = listDisturbances(run)
-      .filter(({ from }) => from <= at)
+      .filter((one) => one.from <= at && !(isWritten && isHarmless(one)))
       .sort((a, b) => endOf(a) - endOf(b))
-    const cause = explainExit({ ...exit, run, earlier, start, listRequests, explainFailedPeer })
+    const cause = explainExit({
+      ...exit,
+      run,
+      isWritten,
+      earlier,
+      start,
+      listRequests,
+      explainFailedPeer,
+    })
     if (cause) outages.set(machine, { cause, until: findRecovery(run, machine, at) })
     return cause
   }

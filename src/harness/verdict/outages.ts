@@ -24,15 +24,20 @@ function findLastingOutage(ended: Simulation): Simulation | undefined {
  * Returns the first exit of a run that no fault can have caused: none precedes it, or it recurs after
  * the faults have ended.
  * @param accepted The exits that need no cause.
+ * @param isWritten True if only a fault is a cause, and no other step.
  */
-export function findUncausedExit(run: Simulation, accepted: readonly ErrorExit[]) {
-  const { unexplained } = explainExits(run, accepted)
+export function findUncausedExit(
+  run: Simulation,
+  accepted: readonly ErrorExit[],
+  isWritten: boolean,
+) {
+  const { unexplained } = explainExits(run, accepted, isWritten)
   // A permanent step of the clock is no active fault, but its disturbance has no end.
   const hasLastingFault =
     run.world.activeFaults.length > 0 ||
     listDisturbances(run).some(({ until }) => until === Infinity)
   const healed = unexplained === undefined && hasLastingFault ? findLastingOutage(run) : undefined
-  const recurring = healed && explainExits(healed, accepted).unexplained
+  const recurring = healed && explainExits(healed, accepted, isWritten).unexplained
   return (
     unexplained ?? (recurring && listDistinctExits(run).find((one) => isRepetition(one, recurring)))
   )

@@ -24,16 +24,14 @@ describe('a replacement without member add', () => {
   test('fails, and says how to declare the exit', () => {
     const { failures } = run([REMOVE, WIPE, BOOT], 'expect: [{ at: 40s, healthy: true }]')
 
-    expect(failures.map(({ message }) => message)).toEqual(
-      staysDown('m3', 'member count is unequal'),
-    )
-    expect(failures[0]?.hint).toMatch(/exit-code: 1.*stop the machine.*allow-etcd-failure/)
+    expect(failures.map(({ message }) => message)).toEqual([
+      expect.stringMatching(/^etcd is not running on m3: .*member count is unequal/),
+    ])
+    expect(failures[0]?.hint).toMatch(/exit-code: 1.*allow-etcd-failure/)
   })
 
   test.each([
     ['the member is added in time', [add('17s')], ''],
-    ['the member is added just before the end', [add('39s')], ''],
-    ['its machine is stopped', ['{ at: 30s, stop: m3 }'], ''],
     ['the exit is asserted', [], 'expect: [{ by: 40s, since: 20s, exit-code: 1, on: m3 }]'],
     ['etcd may fail', [], 'allow-etcd-failure: true'],
   ])('passes if %s', (_, steps, more) => {
@@ -63,6 +61,11 @@ test('a removed member may stay down after a copy of its data', () => {
 
 describe('a member that has lost its disk', () => {
   const steps = [WIPE, '{ at: 20s, boot: m3 }']
+
+  test('may stay down if its machine is stopped, as the hint says', () => {
+    expect(run(steps).failures[0]?.hint).toContain('stop the machine')
+    expect(listMessages([...steps, '{ at: 30s, stop: m3 }'])).toEqual([])
+  })
 
   test('may stay down if an outage is asserted after its exit', () => {
     expect(listMessages(steps, 'expect: [{ at: 30s, healthy: false }]')).toEqual([])
@@ -108,6 +111,78 @@ describe.each(['3.4', '3.6'])('a removed member of %s', (version) => {
     const asserted = 'expect: [{ by: 40s, since: 20s, journal: permanently removed, on: m3 }]'
 
     expect(listMessages([REMOVE, RECONFIGURE], on + asserted)).toEqual([])
+  })
+})
+
+describe('an asserted outage', () => {
+  const RETURN = [REMOVE, WIPE, '{ at: 16s, boot: m3 }']
+  const BRIEF = '{ at: 25s, crash: [m1, m2], duration: 2s }'
+  const LASTING = '{ at: 25s, crash: [m1, m2] }'
+
+  describe.each([
+    'at: 26s, healthy: false',
+    'at: 26s, leader: none',
+    'at: 40s, diagnosis: quorum-lost',
+  ])('{ %s }', (outage) => {
+    const more = `expect: [{ ${outage} }]`
+
+    test('excuses a member that stays down while it lasts', () => {
+      expect(
+        listMessages([...RETURN, LASTING, '{ at: 30s, pause: m3, duration: 1s }'], more),
+      ).toEqual([])
+    })
+
+    test('excuses nothing once it has ended', () => {
+      expect(listMessages([...RETURN, BRIEF], more)).toEqual(staysDown('m3'))
+    })
+  })
+
+  test.each(['healthy: false', 'leader: none'])(
+    '{ %s } is not prolonged by another outage',
+    (outage) => {
+      const steps = [...RETURN, BRIEF, '{ at: 39s, crash: [m1, m2] }']
+
+      expect(listMessages(steps, `expect: [{ at: 26s, ${outage} }]`)).toEqual(staysDown('m3'))
+    },
+  )
+
+  test('has ended if it is the diagnosis of an event, and the cluster has been healthy since', () => {
+    const steps = [
+      ...RETURN,
+      '{ at: 25s, firewall: { from: m1, to: m2, port: 2380 }, duration: 3s }',
+      '{ at: 25s, reset-connections: m2 }',
+    ]
+
+    expect(listMessages(steps, 'expect: [{ at: 40s, diagnosis: firewall }]')).toEqual(
+      staysDown('m3'),
+    )
+  })
+})
+
+describe('an asserted exit', () => {
+  const listWarnings = (...args: Parameters<typeof run>) => {
+    const { failures, warnings } = run(...args)
+    expect(failures).toEqual([])
+    return warnings.map(({ subject }) => subject)
+  }
+  const LOST = [WIPE, '{ at: 20s, boot: m3 }']
+  const ASSERTED =
+    'expect: [{ by: 40s, since: 20s, journal: has already been bootstrapped, on: m3 }]'
+
+  test('needs no `healthy: false`', () => {
+    expect(listWarnings(LOST, ASSERTED)).toEqual([])
+  })
+
+  test('covers the members that lack a majority without it', () => {
+    const steps = ['{ at: 10s, reboot: { machine: m2, flags: [--heartbeat-interval=900] } }']
+
+    expect(listWarnings(steps, 'expect: [{ by: 40s, exit-code: 1, on: m2 }]', '2')).toEqual([])
+  })
+
+  test.each(['crash', 'isolate'])('does not cover the %s of another member', (fault) => {
+    expect(listWarnings([...LOST, `{ at: 30s, ${fault}: m2 }`], ASSERTED, '5')).toEqual([
+      'ends unhealthy',
+    ])
   })
 })
 

@@ -1,13 +1,17 @@
 // An etcd that stays down after an exit fails a written scenario, whatever has caused that exit. It may
 // stay down only if its machine is off, if the scenario says so, or if it was removed and then left alone.
 
+import { memoize } from '../../../base/memoize.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { Action } from '../../../world/actions/action.ts'
 import { changesDisk } from '../../../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
+import { isHealthy, leaderOf } from '../../engine/assertions/state.ts'
 import { type Diagnosis, findDiagnoses } from '../../engine/diagnoses/diagnoses.ts'
 import { SETTLE_US } from '../../engine/disturbances.ts'
+import type { ExpectationResult } from '../../engine/expectation-monitor.ts'
+import { rewind } from '../../engine/rewind.ts'
 import { recordsOf } from '../../engine/run-view.ts'
 import type { Simulation } from '../../engine/simulation.ts'
 import type { Assertion } from '../../scenario/scenario.ts'
@@ -54,6 +58,15 @@ export function listLastingExits(
     .sort((a, b) => a.seq - b.seq)
 }
 
+/**
+ * Returns true if etcd has to serve on a machine. A removed one need not, until etcd starts on it with
+ * another disk or other settings:
+ *
+ *     removed, rebooted          may stay down
+ *     wiped, booted, removed     may stay down
+ *     wiped, removed, booted     must run
+ *     removed, wiped             must run
+ */
 function mustRun(run: Simulation, machine: string): boolean {
   if (isDiscoveryHost(machine) || run.machine(machine)?.power === 'off') return false
   const { history } = run.world.membership
@@ -94,27 +107,69 @@ function listExitsOfOutage(run: Simulation, machine: string): readonly EtcdExit[
   return sinceChange.length > 0 ? sinceChange : exits
 }
 
-/** Returns true if the scenario asserts one of these exits, or an outage after it. */
+/** Returns true if a machine's etcd is down after an exit that the scenario asserts. */
+export const isDownAsAsserted = (input: EvidenceInput, machine: string): boolean =>
+  listExitsOfOutage(input.simulation, machine).some((exit) => assertsExit(input, exit))
+
+const hasLeader = (run: Simulation): boolean => leaderOf(run) !== null
+
+/**
+ * Returns true if the cluster has worked at some time since an outage. A later outage begins with a
+ * step, so it is enough to look just before each step, and at the end.
+ *
+ *     25s crash m2    26s healthy: false    28s m2 is back    38s crash m1    40s unhealthy, but ended
+ */
+function hasEnded(run: Simulation, since: SimTime, works: (run: Simulation) => boolean): boolean {
+  if (works(run)) return true
+  const times = recordsOf(run, 'action.applied').flatMap(({ t }) => (t > since ? t - 1 : []))
+  const past = rewind(run, times[0] ?? run.now)
+  if (past === run) return false
+  return times.some((time) => {
+    past.runUntil(time)
+    return works(past)
+  })
+}
+
+/** Returns true if the scenario asserts one of these exits, or an outage after it that has not ended. */
 function isIntended(
   { simulation, expectations }: EvidenceInput,
   exits: readonly EtcdExit[],
 ): boolean {
   let diagnoses: readonly Diagnosis[] | undefined
+  const hasEndedSince = memoize((at: SimTime) => hasEnded(simulation, at, isHealthy), {
+    maxEntries: 64,
+  })
   // A `diagnosis` holds for any earlier occurrence, so its own time says nothing about the exit.
   const concerns = (exit: EtcdExit) => (assertion: Assertion) => {
     if (assertion.kind !== 'diagnosed') return true
     diagnoses ??= findDiagnoses(simulation)
-    return diagnoses.some(
-      ({ name, machines, at, until = Infinity }) =>
-        name === assertion.name && (machines.includes(exit.machine) ? until : at) >= exit.at,
-    )
+    return diagnoses.some(({ name, machines, at, until }) => {
+      if (name !== assertion.name || until !== undefined) return false
+      const isOwn = machines.includes(exit.machine)
+      if (isOwn && at >= findLastChange(simulation, exit.machine)) return true
+      return (isOwn || at >= exit.at) && !hasEndedSince(at)
+    })
   }
+  const assertsLastingOutage = (result: ExpectationResult) =>
+    listAssertedOutages({ expectations: [result] }).some(
+      (outage) =>
+        outage === 'diagnosis' ||
+        !hasEnded(
+          simulation,
+          result.at ?? simulation.now,
+          outage === 'unhealthy' ? isHealthy : hasLeader,
+        ),
+    )
+  // A restart loop has many exits, and each replay would repeat the last.
+  const lasting = expectations.map(assertsLastingOutage)
   return exits.some((exit) => {
     const relevant = expectations.map(({ expectation, ...result }) => ({
       ...result,
       expectation: { ...expectation, assertions: expectation.assertions.filter(concerns(exit)) },
     }))
-    const later = relevant.filter(({ at }) => at === null || at >= exit.at)
+    const later = relevant.filter(
+      ({ at }, index) => lasting[index] && (at === null || at >= exit.at),
+    )
     return (
       assertsExit({ simulation, expectations: relevant }, exit) ||
       listAssertedOutages({ expectations: later }).length > 0

@@ -8,6 +8,7 @@ import { isEffective } from '../../../world/actions/effects.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd, PANIC_CODE } from '../../../world/processes/is-etcd.ts'
 import type { MachineView } from '../../../world/view.ts'
+import { clusterVoters, holdMajority } from '../../../world/voters.ts'
 import { formatTimeMs } from '../../engine/assertions/actual.ts'
 import { describeHealth, isHealthy } from '../../engine/assertions/state.ts'
 import { formatEtcdErrors } from '../../engine/etcd-errors.ts'
@@ -26,7 +27,7 @@ import {
   listUnintendedExits,
 } from './error-exits.ts'
 import type { EvidenceInput } from './finding.ts'
-import { listLastingExits } from './lasting-exits.ts'
+import { isDownAsAsserted, listLastingExits } from './lasting-exits.ts'
 
 /** Evidence that the system ran. The discovery service's own etcd does not count. */
 export interface SystemEvidence {
@@ -88,9 +89,10 @@ export function examineSystem(input: EvidenceInput, explainsExits: boolean): Sys
     else panicking.delete(exit.machine)
     return panicking.has(exit.machine)
   }
+  const isWritten = !input.hasGeneratedFaults && scenario.fuzz === undefined
   const unexplained =
     explainsExits && firstFault !== undefined && unintended.length > 0
-      ? findUncausedExit(simulation, listAcceptedExits(simulation, unintended))
+      ? findUncausedExit(simulation, listAcceptedExits(simulation, unintended), isWritten)
       : undefined
   const broken = unintended.filter(
     (exit) =>
@@ -213,7 +215,24 @@ function examineHealth(
     if (uncaused.length > 0) return fail(clause, formatProblems(uncaused))
     if (hasFault) return warn('was never healthy, and ends unhealthy')
   }
-  return asserted.includes('unhealthy') ? none : warn('ends unhealthy')
+  return asserted.includes('unhealthy') || followsFromAssertedExits(input)
+    ? none
+    : warn('ends unhealthy')
+}
+
+/** Returns true if each unhealthy machine is down after an asserted exit, or lacks a majority without those. */
+function followsFromAssertedExits(input: EvidenceInput): boolean {
+  const problems = input.simulation.healthProblems() ?? []
+  const down = problems.map(({ machine }) => machine).filter((one) => isDownAsAsserted(input, one))
+  const { current } = input.simulation.world.membership
+  const others = current.voters.filter((name) => !down.includes(name))
+  const hasMajority = holdMajority(others, clusterVoters(current))
+  return (
+    down.length > 0 &&
+    problems.every(
+      ({ machine, kind }) => down.includes(machine) || (kind === 'no-leader' && !hasMajority),
+    )
+  )
 }
 
 const describeNeverUp = (clause: string, reason: string, at: SimTime): FailureFacts => ({
