@@ -111,7 +111,7 @@ test('on 3.4, a new member may exit for a heartbeat that was meant for its prede
   ])
 })
 
-test.each(['3.4', '3.5'])(
+test.each(['3.4', '3.5', '3.6', '3.7'])(
   'on %s, a joiner may panic after a stale member list has given it a removed ID',
   (version) => {
     const { run, exemptions } = runCase('replaced-under-blocked-leader', undefined, version)
