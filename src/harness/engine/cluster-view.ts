@@ -8,7 +8,7 @@ import {
   type StateProperty,
 } from '../../analysis/invariants/property.ts'
 import { decodeUtf8 } from '../../base/text/utf8.ts'
-import { AUDIT_KEYS } from '../../etcd/workload/audit-data.ts'
+import { AUDIT_KEYS } from '../../etcd/api/audit-data.ts'
 import type { MemberView } from '../../sim/host/member-view.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
 import type { RunningMember } from '../../world/view.ts'

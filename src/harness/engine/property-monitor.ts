@@ -15,7 +15,7 @@ import {
 } from '../../analysis/invariants/property.ts'
 import { MIN_RECOVERY_US, ToleranceTimer } from '../../analysis/invariants/tolerance.ts'
 import type { SimTime } from '../../base/time.ts'
-import { isAboutAuditData } from '../../etcd/workload/audit-data.ts'
+import { isAboutAuditData } from '../../etcd/api/audit-data.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import { isOnDemand } from '../../world/trace/event-schema.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'

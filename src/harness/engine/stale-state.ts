@@ -10,7 +10,7 @@
 // A state that also ends without the steps, such as a key whose TTL runs out, is not stale.
 
 import { partitionPoint } from '../../base/sorted.ts'
-import type { SimTime } from '../../base/time.ts'
+import type { Micros, SimTime } from '../../base/time.ts'
 import type { Expectation } from '../scenario/scenario.ts'
 import { isStateAssertion } from '../scenario/timing.ts'
 import { SETTLE_US, SLACK_US } from './disturbances.ts'
@@ -18,6 +18,16 @@ import { allHold, createEvaluation } from './expectation-monitor.ts'
 import { startReplay } from './rewind.ts'
 import type { Aliases } from './run-view.ts'
 import type { Simulation } from './simulation.ts'
+
+/** `SETTLE_US` in the default election timeouts of etcd 3.x. */
+const SETTLE_ELECTIONS = 5
+
+/** Returns the time within which a step shows: `SETTLE_US`, or more if the members have long election timeouts. */
+const findSettleTime = (run: Simulation): Micros =>
+  Math.max(
+    SETTLE_US,
+    ...run.members().map(({ view }) => SETTLE_ELECTIONS * (view.timeouts?.electionUs ?? 0)),
+  )
 
 /** The moment before one of the test's steps. */
 interface Cut {
@@ -114,7 +124,7 @@ export class StaleStates {
   }
 
   /**
-   * Returns for each expectation the time at which the steps of the last `SETTLE_US` will undo its state,
+   * Returns for each expectation the time at which the recent steps will undo its state,
    * or undefined if that state does not hold now, or is not stale.
    * @param until The time up to which to look ahead at most.
    */
@@ -132,7 +142,7 @@ export class StaleStates {
     // A state that the latest step has brought about needs no look ahead.
     const older = holding.filter((state) => state.holdsIn(withoutLatest))
     if (older.length === 0) return []
-    const ends = findEnds(run.fork(), older, Math.min(until, latest.at + SETTLE_US))
+    const ends = findEnds(run.fork(), older, Math.min(until, latest.at + findSettleTime(run)))
     return states.map((state) => {
       const end = ends.get(state)
       if (end === undefined) return undefined
@@ -148,6 +158,7 @@ export class StaleStates {
 
   private listRecentCuts(): readonly Cut[] {
     const { cuts, run } = this
-    return cuts.slice(partitionPoint(cuts, ({ at }) => at + SETTLE_US <= run.now))
+    const since = run.now - findSettleTime(run)
+    return cuts.slice(partitionPoint(cuts, ({ at }) => at <= since))
   }
 }

@@ -42,6 +42,19 @@ describe('eventually does not accept', () => {
       }),
     ).rejects.toThrow(STALE))
 
+  longTest('that leader, if its election timeout is long', () =>
+    expect(
+      simulate(
+        { cluster: { size: 3, flags: ['--election-timeout=6000'] } },
+        { seed: 1 },
+        async (world) => {
+          await splitIntoThree(world)
+          await world.eventually({ leader: 'any' })
+        },
+      ),
+    ).rejects.toThrow(STALE),
+  )
+
   longTest('that leader, if an event is asserted too', () =>
     expect(
       simulate(3, { seed: 1 }, async (world) => {
