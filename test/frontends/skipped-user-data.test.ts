@@ -42,6 +42,7 @@ test.each([
   ['ExecStopPost=', { kv: ETCD, '/etc/systemd/system/kv.service.d/a.conf': `[Service]\n${WIPE}` }],
   ['own network', { kv: docker('-p 2380:2380 -v /a:/data') }],
   ['own data directory', { kv: docker('--net=host -v /data:/a') }],
+  ['own data directory', { kv: docker('--net=host -v /a:/data:ro') }],
   ['option -d', { kv: docker('-d --net=host -v /a:/data') }],
   [
     'in b.service',

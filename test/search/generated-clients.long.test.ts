@@ -32,6 +32,11 @@ describe('there are none', () => {
       [],
     ))
 
+  test('beside a property that counts events', () =>
+    expect(
+      listClients(`${PLAIN}properties: [{ always: { event: { kind: lease.expired }, count: 0 } }]`),
+    ).toEqual([]))
+
   test('beside a written workload', () =>
     expect(listClients(`${PLAIN}steps: [{ at: 5s, workload: { for: 1s } }]`)).toEqual([]))
 })

@@ -5,6 +5,7 @@ import { collectOutcomes } from '../../../src/analysis/requests/outcome.ts'
 import { toRpcStatus } from '../../../src/etcd/api/errors.ts'
 import { concludeRpcError } from '../../../src/etcd/client/conclusion.ts'
 import { v3Call } from '../../../src/etcd/client/v3-call.ts'
+import { concludeCommand } from '../../../src/etcd/etcdctl/conclusion.ts'
 import { listKeyChanges } from '../../../src/harness/report/writes.ts'
 import { runScenario, Simulation, scenario, seconds } from '../../../src/index.ts'
 
@@ -53,6 +54,21 @@ test.each([
 
 test.each(['no-space', 'timed-out', 'leader-changed'] as const)('%s is not a refusal', (name) => {
   expect(concludeRpcError('etcdserverpb.KV/Put', toRpcStatus(name)).kind).toBe('unknown')
+})
+
+test.each([
+  ['MemberAdd', 'unknown'],
+  ['MemberList', 'refused'],
+] as const)('a command that fails after a successful %s is concluded as %s', (first, kind) => {
+  const failed = { kind: 'failed', status: toRpcStatus('permission-denied'), tookUs: 1 } as const
+  const succeeded = { kind: 'response', message: {}, tookUs: 1 } as const
+  const calls = [
+    { method: `etcdserverpb.Cluster/${first}`, outcome: succeeded },
+    { method: 'etcdserverpb.Cluster/MemberList', outcome: failed },
+  ] as const
+  const facts = { returnsResponse: true, wasHeld: false }
+
+  expect(concludeCommand({ kind: 'end', code: 1, out: '' }, calls, facts).kind).toBe(kind)
 })
 
 test('a refused revoke does not hide the author of an abandoned write', () => {

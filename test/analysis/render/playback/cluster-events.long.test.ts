@@ -51,6 +51,14 @@ duration: 60s`)
   )
 })
 
+test('a new learner leaves the quorum as it was', () => {
+  const { sentences } = caption(`cluster: 1
+steps: [{ at: 6s, join: { machine: m2, learner: true } }]
+duration: 12s`)
+
+  expect(sentences).toMatch(/m2 is added.*The quorum is still 1 of 1/)
+})
+
 test('captions of 0.4 give the entries of a directory, and the course of a removal', () => {
   const { sentences } = caption(`etcd-version: "0.4"
 cluster: 3
