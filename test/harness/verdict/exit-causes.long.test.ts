@@ -1,0 +1,105 @@
+// A fault explains an exit only if it fits in time, in place and in kind.
+
+import { readFileSync } from 'node:fs'
+import { describe, expect, test } from 'vitest'
+import { parse, stringify } from 'yaml'
+import { listErrorExits } from '../../../src/harness/verdict/evidence/error-exits.ts'
+import { explainExits } from '../../../src/harness/verdict/exits.ts'
+import { fillDisk, finish } from './finish.ts'
+
+/** Returns the cause of the first allowed exit, or undefined if an exit has none. There must be an exit. */
+function findCause(scenario: string, steps: readonly string[]): string | undefined {
+  const run = finish(scenario, steps)
+  expect(listErrorExits(run)).not.toEqual([])
+  const { allowed, unexplained } = explainExits(run, [])
+  return unexplained ? undefined : allowed[0]?.cause.text
+}
+
+describe('a machine that cannot reach the discovery service', () => {
+  const SCENARIO =
+    'etcd-version: "0.4"\ncluster: { size: 1, spares: 1, bootstrap: discovery }\nduration: 1m'
+
+  test('is excused by a partition that has other machines on its side', () => {
+    expect(findCause(SCENARIO, ['{ at: 0s, partition: [[m1, m2], [discovery]] }'])).toContain(
+      'partition',
+    )
+  })
+
+  test.each([
+    '{ at: 8s, partition: [[m2], [m1]] }',
+    '{ at: 8s, pause: m1, duration: 10s }',
+    '{ at: 0s, delay: { from: "*", to: discovery, by: 1ms }, duration: 4s }',
+    '{ at: 30s, kill: discovery }',
+  ])('at a wrong port is not excused by %s', (fault) => {
+    const boot = '{ at: 10s, boot: { machine: m2, flags: ["-discovery=http://10.10.10.1:9/a"] } }'
+
+    expect(findCause(SCENARIO, [fault, boot])).toBeUndefined()
+  })
+})
+
+test('of two faults that keep a machine from its peer, the one that lasts longer is named', () => {
+  const scenario =
+    'cluster: 1\nmachines: [{ name: m2, private-ipv4: 10.10.10.2, bare: true }]\nduration: 30s'
+  const steps = [
+    '{ at: 8s, kill: m1 }',
+    '{ at: 9s, delay: { from: m2, to: m1, by: 1ms }, duration: 2s }',
+    '{ at: 10s, start: { machine: m2, flags: [--name=m2, --initial-cluster-state=existing, "--initial-advertise-peer-urls=http://10.10.10.2:2380", "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380"] } }',
+  ]
+
+  expect(findCause(scenario, steps)).toContain('SIGKILL')
+})
+
+test('a heartbeat for a removed member explains an exit, also if the leader queues more changes later', () => {
+  const file = 'test/fixtures/false-alarms/replaced-under-blocked-leader.yaml'
+  const { steps, ...scenario } = parse(readFileSync(file, 'utf8'))
+  const update = { run: 'member update $m3 --peer-urls=http://10.10.10.3:2380', to: 'm3' }
+  const all = [...steps, { at: '12.5s', etcdctl: update }].map((step) => JSON.stringify(step))
+
+  expect(findCause(stringify(scenario), all)).toContain('remove')
+})
+
+describe('the fault of a disk is named', () => {
+  const SCENARIO =
+    'etcd-version: "3.4"\ncluster: { size: 3, flags: [--snapshot-count=1] }\nduration: 14s'
+  const PAUSES = [
+    '{ at: 4.5s, pause: m3, duration: 1ms }',
+    '{ at: 7.5s, pause: m3, duration: 1ms }',
+  ]
+
+  test.each([
+    ['full', fillDisk('m3')],
+    ['database', ['{ at: 7s, wipe: { machine: m3, file: database } }', '{ at: 8s, reboot: m3 }']],
+    ['wipe', ['{ at: 7s, wipe: m3 }', '{ at: 8s, reboot: m3 }']],
+  ])('among other faults of its machine: %s', (text, steps) => {
+    expect(findCause(SCENARIO, [...PAUSES, ...steps])).toContain(text)
+  })
+})
+
+describe('an address that is in use', () => {
+  const BARE = 'machines: [{ name: m1, private-ipv4: 10.10.10.1, bare: true }]\nduration: 10s'
+  const startAt = (at: string, flags: string) =>
+    `{ at: ${at}, start: { machine: m1, flags: [${flags}] } }`
+  const FIRST = startAt('1s', '--name=a')
+  const CLASH = startAt('8s', '"--listen-peer-urls=http://localhost:2379"')
+
+  test('is excused by a second etcd on the machine', () => {
+    expect(findCause(BARE, [FIRST, startAt('8s', '--name=b')])).toBeDefined()
+  })
+
+  test.each(['{ at: 4s, kill: m1 }', '{ at: 4s, crash: m1, duration: 1s }'])(
+    'is not excused by an etcd that %s has ended',
+    (end) => expect(findCause(BARE, [FIRST, end, CLASH])).toBeUndefined(),
+  )
+})
+
+test('an exit of the discovery service is not one of the cluster', () => {
+  const run = finish('cluster: { size: 1, bootstrap: discovery }\nduration: 12s', [
+    '{ at: 8s, crash: discovery, duration: 1s }',
+    '{ at: 8.5s, corrupt-disk: discovery }',
+  ])
+
+  expect([...run.trace].some(({ event }) => event.kind === 'process.exited' && event.code)).toBe(
+    true,
+  )
+  expect(listErrorExits(run)).toEqual([])
+})

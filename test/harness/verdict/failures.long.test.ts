@@ -1,0 +1,125 @@
+// Failures that a nearby claim, fault or option must not excuse, and how they are reported.
+
+import { describe, expect, test } from 'vitest'
+import { parseSteps } from '../../../src/harness/scenario/parse-steps.ts'
+import { observeBaseline } from '../../../src/harness/verdict/baseline.ts'
+import { markGenerated } from '../../../src/harness/verdict/evidence/faults.ts'
+import { decideStuckClients } from '../../../src/harness/verdict/search-verdict.ts'
+import { decideVerdict } from '../../../src/harness/verdict/verdict.ts'
+import { sometimes } from '../../../src/index.ts'
+import { finish, start } from './finish.ts'
+
+const ONE = 'cluster: 1\nduration: 10s'
+
+const listFailures = (...args: Parameters<typeof finish>) => decideVerdict(finish(...args)).failures
+
+test.each([
+  ['without a fault', []],
+  ['before the first fault', ['{ at: 22s, pause: m1, duration: 10ms }']],
+])('an exit %s fails although a restart repairs it', (_, faults) => {
+  const failures = listFailures('cluster: { size: 1, spares: 1 }\nduration: 25s', [
+    '{ at: 5s, boot: { machine: m2, flags: [--initial-cluster-state=existing, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380"] } }',
+    '{ at: 9s, etcdctl: "member add m2 --peer-urls=http://10.10.10.2:2380" }',
+    ...faults,
+  ])
+
+  expect(failures).toMatchObject([{ name: 'exit', expected: 'etcd to keep running' }])
+})
+
+test('each exit of a removed member that has to serve is counted', () => {
+  const failures = listFailures('etcd-version: "3.4"\ncluster: 3\nduration: 25s', [
+    '{ at: 10s, remove-member: m3 }',
+    '{ at: 11s, reboot: { machine: m3, flags: [--initial-cluster-state=existing] } }',
+  ])
+
+  expect(failures).toMatchObject([{ received: expect.stringContaining('2 times, first at 12') }])
+})
+
+describe('a member that stays down', () => {
+  const decide = (claim: string) =>
+    listFailures(`cluster: 3\nduration: 15s\nexpect: [${claim}]`, [
+      '{ at: 8s, crash: { machine: m3, disk: wiped }, duration: 1s }',
+    ]).filter(({ kind }) => kind === 'system')
+
+  test.each([
+    '{ at: 15s, leader: any }',
+    '{ since: 14s, never: { leader: none } }',
+    '{ at: 15s, healthy: true }',
+    '{ never: { diagnosis: quorum-lost } }',
+    '{ never: { exit-code: 1, on: m3 } }',
+    '{ by: 7s, exit-code: 1, on: m3 }',
+    '{ by: 15s, exit-code: 1, on: m2 }',
+    '{ by: 15s, exit-code: 2, on: m3 }',
+  ])('is not excused by %s', (claim) => expect(decide(claim)).toHaveLength(1))
+
+  test.each([
+    '{ since: 14s, never: { healthy: true } }',
+    '{ since: 14s, never: { leader: any } }',
+    '{ at: 15s, leader: none }',
+    '{ by: 15s, journal: already been bootstrapped, on: m3 }',
+  ])('is declared by %s', (claim) => expect(decide(claim)).toEqual([]))
+})
+
+test.each([
+  ['', 3],
+  ['{ at: 9999ms, stop: leader }', 2],
+  ['{ at: 9s, pause: m1 }', 2],
+  ['{ at: 9s, kill: m1 }', 2],
+])('the evidence after "%s" counts %i running members', (step, running) => {
+  const { evidence } = decideVerdict(finish('cluster: 3\nduration: 10s', [step]))
+
+  expect(evidence.system.running).toBe(running)
+})
+
+test.each([
+  '{ never: { event: { kind: lease.expired } } }',
+  '{ never: { leader: none }, since: 5s }',
+  '{ never: { event: { kind: workload.finished, id: first } }, since: 8s }',
+])('an unfinished workload is not excused by %s', (claim) => {
+  const failures = listFailures(`${ONE}\nexpect: [${claim}]`, [
+    '{ at: 5s, workload: { for: 1s }, as: first }',
+    '{ at: 9s, workload: { for: 1s } }',
+  ])
+
+  expect(failures.map(({ received }) => received)).toContain('its clients were still running')
+})
+
+test.each([
+  ['7s', 1],
+  ['4s', 0],
+])('with a generated fault at %s, a request that fails at 5s is reported %i times', (at, count) => {
+  const run = start(ONE, ['{ at: 5s, etcdctl: member remove abc }'])
+  const faults = [{ at, pause: 'm1', duration: '1ms' }]
+  run.scheduleSteps(markGenerated(parseSteps(faults, run.stepScope)))
+  run.runToEnd()
+
+  expect(decideVerdict(run, { hasGeneratedFaults: true }).failures).toHaveLength(count)
+})
+
+test('a `sometimes` that throws is not also reported as never true', () => {
+  const broken = sometimes('broken', () => {
+    throw new Error('no such field')
+  })
+
+  expect(listFailures(ONE, [], { properties: [broken] })).toMatchObject([
+    { message: expect.stringContaining('no such field') },
+  ])
+})
+
+describe('failOnKnownBugs', () => {
+  const SCENARIO = `etcd-version: "3.5"
+cluster: { size: 3, bootstrap: discovery }
+allow-etcd-failure: true
+duration: 20s`
+  const STEPS = ['{ at: 0s, when: { kind: discovery.registered, machine: m1 }, kill: m1 }']
+
+  test.each([false, true])(
+    '%s: decides whether the clients of a stuck cluster count',
+    (failOnKnownBugs) => {
+      const baseline = observeBaseline(finish(SCENARIO, []))
+      const decision = decideStuckClients(finish(SCENARIO, STEPS, { failOnKnownBugs }), baseline)
+
+      expect(decision?.verdict.kind).toBe(failOnKnownBugs ? undefined : 'expected-failure')
+    },
+  )
+})

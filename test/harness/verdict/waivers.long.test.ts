@@ -1,0 +1,188 @@
+// Which step leaves a machine unable to recover, and when its waiver accounts for a failed audit.
+
+import { describe, expect, test } from 'vitest'
+import { ms } from '../../../src/base/time.ts'
+import { recordsOf } from '../../../src/harness/engine/run-view.ts'
+import {
+  findRemoval,
+  listUnhealthyWaivers,
+  listWaivers,
+  waiveRecovery,
+} from '../../../src/harness/verdict/waivers.ts'
+import type { Simulation } from '../../../src/index.ts'
+import { fillDisk, finish, start } from './finish.ts'
+
+const ONE = 'cluster: 1\nduration: 12s'
+const THREE = 'cluster: 3\nduration: 12s'
+const CHECK = { audit: { audit: true }, serving: [], waivers: [] } as const
+
+const stateOf = (run: Simulation, machine: string) => listWaivers(run, [machine])[0]?.state
+
+describe('lost data', () => {
+  const SNAPSHOTS =
+    'etcd-version: "3.4"\ncluster: { size: 3, flags: [--snapshot-count=1] }\nduration: 22s'
+  const WIPE = '{ at: 20s, wipe: { machine: m3, file: database } }'
+
+  test('waives a member that refuses to start without its database', () => {
+    const run = finish(SNAPSHOTS, [WIPE.replace('20s', '8s'), '{ at: 9s, reboot: m3 }'])
+
+    expect(stateOf(run, 'm3')).toBe('wiped')
+  })
+
+  test.each([
+    ['has never exited', []],
+    ['has served since its last exit', fillDisk('m3')],
+  ])('does not waive a member that has lost only its database, and %s', (_, steps) => {
+    expect(stateOf(finish(SNAPSHOTS, [...steps, WIPE]), 'm3')).toBeUndefined()
+  })
+
+  test('does not waive a member that has made progress since, and then restarts', () => {
+    const run = start('cluster: 1\nduration: 20s', [
+      '{ at: 4s, crash: { machine: m1, disk: wiped }, duration: 1s }',
+      '{ at: 10s, put: { key: a } }',
+      '{ at: 11s, reboot: m1 }',
+    ])
+    run.runUntil('9s')
+    expect(stateOf(run, 'm1')).toBe('wiped')
+
+    while (recordsOf(run, 'etcd.started', 'm1').length < 3) run.runUntil(run.now + ms(1))
+    expect(stateOf(run, 'm1')).toBeUndefined()
+  })
+
+  test('does not waive a machine that was added again after it', () => {
+    const run = finish('cluster: 3\nduration: 14s', [
+      '{ at: 9s, remove-member: m3 }',
+      '{ at: 10s, wipe: m3 }',
+      '{ at: 12s, etcdctl: { run: "member add m3 --learner --peer-urls=http://10.10.10.3:2380", to: m1 } }',
+    ])
+
+    expect(stateOf(run, 'm3')).toBeUndefined()
+  })
+})
+
+describe('a changed address', () => {
+  const LAX = 'cluster: { size: 3, flags: [--strict-reconfig-check=false] }\nduration: 14s'
+  const reboot = (flag: string) => `{ at: 6s, reboot: { machine: m3, flags: ["${flag}"] } }`
+  const MOVE =
+    '{ at: 11s, etcdctl: { run: "member update $m3 --peer-urls=http://10.10.10.3:9", to: m1 } }'
+
+  test.each([
+    ['is listed at another port', [MOVE], 'readdressed'],
+    [
+      'is listed at another port, and another member at its own',
+      [
+        '{ at: 6s, reboot: m3 }',
+        MOVE,
+        '{ at: 12s, etcdctl: { run: "member add m4 --learner --peer-urls=http://10.10.10.3:2380", to: m1 } }',
+      ],
+      'readdressed',
+    ],
+    ['listens on another port', [reboot('--listen-peer-urls=http://10.10.10.3:9')], 'readdressed'],
+    [
+      'advertises another port',
+      [reboot('--initial-advertise-peer-urls=http://10.10.10.3:9')],
+      'readdressed',
+    ],
+    ['rejects its new settings', [reboot('--no-such-flag')], 'readdressed'],
+    ['has a new setting that fits the member list', [reboot('--snapshot-count=50')], undefined],
+    ['is listed at a second URL', [MOVE.replace(':9', ':9,http://10.10.10.3:2380')], undefined],
+  ])('a member that %s', (_, steps, state) => {
+    expect(stateOf(finish(LAX, steps), 'm3')).toBe(state)
+  })
+
+  test.each([
+    ['lacks a member', [1, 3], 'readdressed'],
+    ['is the member list', [3, 1, 2], undefined],
+  ])('a joining machine whose --initial-cluster %s', (_, numbers, state) => {
+    const peers = numbers.map((n) => `m${n}=http://10.10.10.${n}:2380`)
+    const run = start('cluster: { size: 2, spares: 1 }\nduration: 15s', [
+      '{ at: 10s, etcdctl: "member add m3 --learner --peer-urls=http://10.10.10.3:2380" }',
+      `{ at: 11s, boot: { machine: m3, flags: [--initial-cluster-state=existing, "--initial-cluster=${peers}"] } }`,
+    ])
+    run.runUntil('11s')
+    while (recordsOf(run, 'etcd.configured', 'm3').length === 0) run.runUntil(run.now + ms(1))
+
+    expect(stateOf(run, 'm3')).toBe(state)
+  })
+})
+
+describe('a machine without a running etcd', () => {
+  const BARE = 'machines: [{ name: m1, private-ipv4: 10.10.10.1, bare: true }]\nduration: 8s'
+  const START = '{ at: 1s, start: { machine: m1, flags: [--name=m1] } }'
+
+  test.each([
+    ['systemd will restart it', ONE, ['{ at: 11s, kill: m1 }']],
+    ['it is booting', ONE, ['{ at: 11.99s, reboot: m1 }']],
+    ['no step has listed it', BARE, []],
+    [
+      'it has exited by itself since it was killed',
+      BARE,
+      [
+        START,
+        '{ at: 4s, kill: m1 }',
+        '{ at: 5s, start: { machine: m1, flags: [--no-such-flag] } }',
+      ],
+    ],
+  ])('has no waiver if %s', (_, scenario, steps) => {
+    expect(stateOf(finish(scenario, steps), 'm1')).toBeUndefined()
+  })
+})
+
+test.each([
+  ['the leader', '[[m1], [m3]]', 'cut-off'],
+  ['another follower', '[[m2], [m3]]', undefined],
+  ['the clients', '[[operator], [m3]]', undefined],
+])('a follower is cut off only from its leader: a partition from %s', (_, groups, state) => {
+  const steps = ['{ at: 8s, etcdctl: move-leader $m1 }', `{ at: 11.9s, partition: ${groups} }`]
+  const run = finish(THREE, steps)
+
+  expect([stateOf(run, 'm3'), stateOf(run, 'm1')]).toEqual([state, undefined])
+})
+
+test('a follower has no waiver for a fault of its leader', () => {
+  const run = finish(THREE, ['{ at: 8s, etcdctl: move-leader $m1 }', '{ at: 11.9s, pause: m1 }'])
+
+  expect([stateOf(run, 'm1'), stateOf(run, 'm3')]).toEqual(['cut-off', undefined])
+})
+
+test('a removal counts from its request until the machine is added again, and for that machine only', () => {
+  const run = finish('cluster: 3\nduration: 14s', [
+    '{ at: 9s, remove-member: m3 }',
+    '{ at: 12s, etcdctl: { run: "member add m3 --learner --peer-urls=http://10.10.10.3:2380", to: m1 } }',
+  ])
+  const isRemoved = (machine: string, at: number) => findRemoval(run, machine, ms(at)) !== undefined
+
+  expect([8000, 11_000, 13_000].map((at) => isRemoved('m3', at))).toEqual([false, true, false])
+  expect(isRemoved('m2', 11_000)).toBe(false)
+})
+
+test.each([
+  ['{ at: 6s, crash: m3 }', ['m3']],
+  ['{ at: 6s, pause: m3 }', []],
+])('beside a permanent fault of m2, %s waives %j', (step, machines) => {
+  const run = finish(THREE, ['{ at: 5s, crash: m2, duration: forever }', step])
+
+  expect(listUnhealthyWaivers(run).map(({ machine }) => machine)).toEqual(machines)
+})
+
+describe.each(['static', 'discovery'])('with %s bootstrap and m3 off', (bootstrap) => {
+  const scenario = `cluster: { size: 3, bootstrap: ${bootstrap} }\nduration: 20s`
+  const OFF = '{ at: 14s, crash: m3 }'
+
+  test('the waiver accounts for the audit if the others serve', () => {
+    expect(waiveRecovery(finish(scenario, [OFF]), CHECK)).toMatchObject([{ machine: 'm3' }])
+  })
+
+  test('the waiver does not account for another member that serves no clients', () => {
+    const local =
+      '{ at: 8s, reboot: { machine: m2, flags: ["--listen-client-urls=http://127.0.0.1:2379"] } }'
+
+    expect(waiveRecovery(finish(scenario, [local, OFF]), CHECK)).toEqual([])
+  })
+})
+
+test('a static cluster has to form without a minority that is off', () => {
+  const scenario = `cluster: { size: 3, boot-at: 0s, flags: [--heartbeat-interval=900] }\nduration: 8s`
+
+  expect(waiveRecovery(finish(scenario, ['{ at: 1ms, crash: m3 }']), CHECK)).toEqual([])
+})
