@@ -103,3 +103,60 @@ test('an exit of the discovery service is not one of the cluster', () => {
   )
   expect(listErrorExits(run)).toEqual([])
 })
+
+test('a DNS fault of another machine does not excuse a wrong name', () => {
+  const steps = [
+    '{ at: 0s, dns: { from: m1, state: unknown-host } }',
+    '{ at: 2s, delay: { from: m2, to: "*", by: 1ms } }',
+    '{ at: 3s, boot: { machine: m2, flags: [--discovery-srv=other.test] } }',
+  ]
+  const run = finish('cluster: { size: 1, spares: 1, bootstrap: dns }\nduration: 8s', steps)
+
+  expect(explainExits(run, [])).toMatchObject({
+    allowed: [{ machine: 'm1' }],
+    unexplained: { machine: 'm2' },
+  })
+})
+
+describe('a member with damaged files', () => {
+  const SCENARIO = `etcd-version: "3.4"
+cluster: { size: 3, flags: [--snapshot-count=5] }
+limits: { catch-up-entries: 2 }
+duration: 22s`
+  const LAG = [
+    '{ at: 5s, crash: m3, duration: 6s }',
+    ...Array.from(
+      { length: 12 },
+      (_, index) => `{ at: ${9000 + index * 50}ms, put: { key: a, to: m1 } }`,
+    ),
+  ]
+  const WIPE = '{ at: 17.5s, wipe: { machine: m3, file: snapshot } }'
+  const STOP = '{ at: 17s, crash: m3, duration: 1s }'
+
+  test('may exit for the gap that a snapshot from its leader has left in its log', () => {
+    expect(findCause(SCENARIO, [...LAG, STOP, WIPE])).toContain('snapshot')
+  })
+
+  test('may exit for a corrupt WAL', () => {
+    const steps = [STOP, '{ at: 17.5s, corrupt-disk: m3 }']
+
+    expect(findCause(SCENARIO, steps)).toMatch(/corrupt|damage|flip/)
+  })
+})
+
+test('a full disk explains the exit of the process that ran, and not a later fault of that machine', () => {
+  const run = finish(
+    'etcd-version: "3.4"\ncluster: { size: 1, flags: [--snapshot-count=1] }\nduration: 8s',
+    [...fillDisk('m1'), '{ at: 5.1s, slow-disk: { machine: m1, by: 1ms }, duration: 2s }'],
+  )
+
+  expect(explainExits(run, []).allowed).toMatchObject([{ cause: { at: 5_000_000 } }])
+})
+
+test('an exit of the baseline does not allow another error on another machine', () => {
+  const FULL = 'cluster: { size: 1, bootstrap: discovery, spares: 2 }\nduration: 10s'
+  const intended = listErrorExits(finish(FULL, ['{ at: 5s, boot: m2 }']))
+  const run = finish(FULL, ['{ at: 5s, boot: { machine: m3, flags: [--no-such-flag] } }'])
+
+  expect(explainExits(run, intended).unexplained).toMatchObject({ machine: 'm3' })
+})

@@ -123,3 +123,62 @@ duration: 20s`
     },
   )
 })
+
+test.each([
+  ['a reboot', '{ at: 12s, reboot: m3 }', 0],
+  ['a wipe of another machine that is off', '{ at: 12s, wipe: m4 }', 0],
+  [
+    'the start of etcd with other flags',
+    '{ at: 12s, start: { machine: m3, flags: [--no-such-flag] } }',
+    1,
+  ],
+])('a removed member has to serve only if it was changed: %s', (_, step, count) => {
+  const failures = listFailures(
+    'etcd-version: "3.4"\ncluster: { size: 3, spares: 1 }\nduration: 16s',
+    ['{ at: 10s, remove-member: m3 }', step],
+  )
+
+  expect(failures.filter(({ name }) => name === 'exit')).toHaveLength(count)
+})
+
+describe('a step that has not run says why', () => {
+  const wait = (at: string, kind: string, more = '') =>
+    `{ at: ${at}, when: { kind: ${kind} }, ${more} kill: m1 }`
+
+  test('for each of several steps that wait for an event', () => {
+    const steps = [
+      wait('5s', 'lease.expired'),
+      wait('5s', 'member.added', 'within: 1s,'),
+      wait('6s', 'member.removed', 'within: 4s,'),
+    ]
+
+    expect(listFailures(ONE, steps).map(({ message }) => message)).toEqual([
+      expect.stringContaining('still waiting for lease.expired'),
+      expect.stringContaining('waited 1s for member.added'),
+      expect.stringContaining('waited 4s for member.removed'),
+    ])
+  })
+
+  test('if the run ends before its time limit', () => {
+    const run = start(ONE, [wait('5s', 'member.added', 'within: 4s,')])
+    run.runUntil('6s')
+
+    expect(decideVerdict(run).failures).toMatchObject([
+      { message: expect.stringContaining('still waiting') },
+    ])
+  })
+})
+
+test.each([
+  ['2', 'expect: [{ at: 9s, leader: none }]', [], true],
+  ['1', 'expect: [{ at: 9s, leader: none }]', [], false],
+  ['2', '', ['{ at: 5s, reboot: { machine: m1, flags: [--no-such-flag] } }'], false],
+])(
+  'the hint about `fixed-seed` is for a claim that fails with another seed: seed %s, "%s"',
+  (seed, claim, steps, hasHint) => {
+    const [failure] = listFailures(`${ONE}\nseed: 1\nfixed-seed: true\n${claim}`, steps, { seed })
+
+    expect(failure).toBeDefined()
+    expect(`${failure?.hint}`.includes('fixed-seed')).toBe(hasHint)
+  },
+)

@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { ms } from '../../../src/base/time.ts'
 import { recordsOf } from '../../../src/harness/engine/run-view.ts'
 import {
+  addNotServing,
   findRemoval,
   listUnhealthyWaivers,
   listWaivers,
@@ -185,4 +186,78 @@ test('a static cluster has to form without a minority that is off', () => {
   const scenario = `cluster: { size: 3, boot-at: 0s, flags: [--heartbeat-interval=900] }\nduration: 8s`
 
   expect(waiveRecovery(finish(scenario, ['{ at: 1ms, crash: m3 }']), CHECK)).toEqual([])
+})
+
+describe('a machine that was never started', () => {
+  const scenario = (flags: string) => `machines:
+  - { name: m1, private-ipv4: 10.10.10.1, etcd: { flags: [--name=m1, "--initial-advertise-peer-urls=http://10.10.10.1:2380", ${flags}] } }
+  - { name: m2, private-ipv4: 10.10.10.2, bare: true }
+  - { name: m3, private-ipv4: 10.10.10.3, bare: true }
+duration: 4s`
+  const PEERS = '"--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380"'
+
+  test.each([
+    ['new', 'off'],
+    ['existing', undefined],
+  ])('is waived only if a new cluster lists it: %s', (mode, state) => {
+    const run = finish(scenario(`${PEERS}, --initial-cluster-state=${mode}`), [])
+
+    expect([stateOf(run, 'm2'), stateOf(run, 'm3')]).toEqual([state, undefined])
+  })
+})
+
+describe('a machine that is off the member list', () => {
+  test('is waived for its own removal, and not for a later one of another member', () => {
+    const run = finish(THREE, ['{ at: 9s, remove-member: m3 }', '{ at: 11s, remove-member: m2 }'])
+
+    expect(listWaivers(run, ['m3'])).toMatchObject([{ state: 'removed', cause: { at: ms(9000) } }])
+  })
+
+  test('is not waived before the forced start that drops it, or if it never was a member', () => {
+    const run = finish('cluster: { size: 2, spares: 1 }\nduration: 14s', [
+      '{ at: 7s, reboot: { machine: m1, flags: [--force-new-cluster] } }',
+    ])
+
+    expect(findRemoval(run, 'm2')).toBeDefined()
+    expect([findRemoval(run, 'm2', ms(1)), findRemoval(run, 'm3')]).toEqual([undefined, undefined])
+  })
+
+  test('is waived for a smaller activeSize of etcd 0.4 only if it was a member', () => {
+    const run = finish(
+      'etcd-version: "0.4"\ncluster: { size: 4, spares: 1, boot-at: [0s, 2s, 4s, 6s] }\nduration: 25s',
+      [
+        `{ at: 10s, curl: { url: "http://10.10.10.1:7001/v2/admin/config", method: PUT, body: '{"activeSize":3}' } }`,
+        '{ at: 24s, put: { key: a } }',
+      ],
+    )
+    const removals = ['m1', 'm2', 'm3', 'm4', 'm5'].flatMap(
+      (name) => findRemoval(run, name)?.t ?? [],
+    )
+
+    expect(removals).toEqual([ms(10_000)])
+  })
+})
+
+test('a waiver names the first fault that still cuts the machine off', () => {
+  const run = finish(THREE, [
+    '{ at: 8s, etcdctl: move-leader $m1 }',
+    '{ at: 9s, clock-skew: { machine: m2, by: 1ms } }',
+    '{ at: 9s, isolate: m3 }',
+    '{ at: 10s, pause: m3 }',
+  ])
+
+  expect(listWaivers(run, ['m3'])[0]?.cause).toMatchObject({
+    at: ms(9000),
+    text: expect.stringContaining('m3'),
+  })
+})
+
+test('a waiver of the baseline for a member that does not serve replaces only that of its machine', () => {
+  const waivers = listWaivers(finish(THREE, ['{ at: 6s, crash: [m2, m3] }']), ['m2', 'm3'])
+  const usual = waivers.slice(1).map((one) => ({ ...one, state: 'not-serving' as const }))
+
+  expect(addNotServing({ ...CHECK, waivers: usual }, waivers)).toMatchObject([
+    { machine: 'm3', state: 'not-serving' },
+    { machine: 'm2', state: 'off' },
+  ])
 })
