@@ -160,3 +160,30 @@ test('an exit of the baseline does not allow another error on another machine', 
 
   expect(explainExits(run, intended).unexplained).toMatchObject({ machine: 'm3' })
 })
+
+describe('a joiner at a wrong port, while the discovery service is down', () => {
+  const join = (at: string) =>
+    `{ at: ${at}, start: { machine: m9, flags: [--name=m9, --initial-cluster-state=existing, "--initial-advertise-peer-urls=http://10.10.10.9:2380", "--initial-cluster=m1=http://10.10.10.1:9,m9=http://10.10.10.9:2380"] } }`
+  const scenario = (bootAt: string) => `etcd-version: "3.5"
+cluster: { size: 1, bootstrap: discovery, boot-at: ${bootAt} }
+machines: [{ name: m9, private-ipv4: 10.10.10.9, bare: true }]
+duration: 30s`
+
+  test.each([
+    ['is excused if a peer waits for the service', '10s', '9s', true],
+    ['is not excused if the peer had finished before', '10s', '13s', false],
+    ['is not excused if the peer began afterwards', '11s', '2s', false],
+  ])('%s', (_, bootAt, faultAt, isExcused) => {
+    const steps = [`{ at: ${faultAt}, crash: discovery, duration: 1s }`, join('14s')]
+
+    expect(findCause(scenario(bootAt), steps) !== undefined).toBe(isExcused)
+  })
+})
+
+test('a machine may find the cluster full after one of its requests has failed', () => {
+  const scenario =
+    'etcd-version: "3.5"\ncluster: { size: 1, bootstrap: discovery, spares: 1, flags: [--discovery-fallback=exit] }\nduration: 25s'
+  const steps = ['{ at: 8s, drop-response: { from: m2, method: GET } }', '{ at: 8s, boot: m2 }']
+
+  expect(findCause(scenario, steps)).toBeDefined()
+})

@@ -182,3 +182,55 @@ test.each([
     expect(`${failure?.hint}`.includes('fixed-seed')).toBe(hasHint)
   },
 )
+
+test('every panic of a restart loop is counted, also those that were fast-forwarded', () => {
+  const run = finish('etcd-version: "3.4"\ncluster: 3\nduration: 10m', [
+    '{ at: 8s, crash: { machine: m3, disk: wiped } }',
+    '{ at: 9s, boot: { machine: m3, flags: [--initial-cluster-state=existing] } }',
+  ])
+  const { failures, evidence } = decideVerdict(run)
+
+  expect(failures[0]?.received).toContain(`exit code 2, ${evidence.system.exits} times`)
+})
+
+test('an exit without a cause is reported without the allowed exits of other machines', () => {
+  const failures = listFailures('cluster: 3\nduration: 22s', [
+    '{ at: 6s, reboot: { machine: m2, flags: [--heartbeat-interval=900] } }',
+    '{ at: 5s, pause: m1, duration: 1ms }',
+    '{ at: 8s, reboot: { machine: m3, flags: [--heartbeat-interval=900] } }',
+    '{ at: 12s, stop: m3 }',
+  ])
+
+  expect(failures[0]?.message).toMatch(/^etcd is not running on m2: /)
+})
+
+test('an asserted exit does not cover another exit code of the same machine', () => {
+  const failures = listFailures(
+    `cluster: 3\nduration: 14s\nexpect: [{ by: 14s, exit-code: 1, on: m3 }]`,
+    [
+      '{ at: 5s, reboot: { machine: m3, flags: [--heartbeat-interval=900] } }',
+      '{ at: 9s, reboot: { machine: m3, flags: [--no-such-flag] } }',
+      '{ at: 12s, stop: m3 }',
+    ],
+  )
+
+  expect(failures).toMatchObject([{ signature: 'system exit 2' }])
+})
+
+test('a member that was reconfigured and ran before its removal may stay down', () => {
+  const steps = [
+    '{ at: 5s, reboot: { machine: m3, flags: [--snapshot-count=50] } }',
+    '{ at: 14s, remove-member: m3 }',
+  ]
+
+  expect(listFailures('cluster: 3\nduration: 16s', steps)).toEqual([])
+})
+
+test('a repeated request says how many were sent before the run ended', () => {
+  const run = start(ONE, ['{ at: 5s, put: { key: a }, repeat: 3, every: 1s }'])
+  run.runUntil('6.5s')
+
+  expect(decideVerdict(run).failures).toMatchObject([
+    { message: expect.stringContaining('after 2 of its 3 requests') },
+  ])
+})

@@ -37,6 +37,12 @@ describe('a warning about a waiver', () => {
       '{ at: 6s, wipe: m5 }, { at: 6.1s, reboot: m5 }, { at: 7s, crash: m4 }',
       [/of m4, which/],
     ],
+    [
+      'is given if a fault sets off a wipe of the scenario',
+      '{ at: 5s, when: { kind: machine.crashed }, wipe: m4, allow-failure: true }',
+      '{ at: 6s, crash: m4, duration: 1s }',
+      [/of m4, which .* without its data/],
+    ],
   ])('%s', (_, steps, faults, patterns) => {
     expect(listWarnings(steps, faults)).toEqual(patterns.map((one) => expect.stringMatching(one)))
   })

@@ -261,3 +261,40 @@ test('a waiver of the baseline for a member that does not serve replaces only th
     { machine: 'm2', state: 'off' },
   ])
 })
+
+describe('a member at an address that no machine has', () => {
+  const LAX = 'cluster: { size: 3, flags: [--strict-reconfig-check=false] }\nduration: 12s'
+  const add = (at: string, flags: string) =>
+    `{ at: ${at}, etcdctl: "member add m9 ${flags} --peer-urls=http://10.9.9.9:2380" }`
+
+  test.each([
+    ['is waived as a voter', '', ['http://10.9.9.9:2380']],
+    ['needs no waiver as a learner', '--learner', []],
+  ])('%s', (_, flags, machines) => {
+    const waivers = waiveRecovery(finish(LAX, [add('8s', flags)]), CHECK)
+
+    expect(waivers.map(({ machine }) => machine)).toEqual(machines)
+  })
+})
+
+test('discovery waits for a machine that is off, also if another that is off has registered', () => {
+  const run = finish('cluster: { size: 5, bootstrap: discovery, boot-at: 0s }\nduration: 10s', [
+    '{ at: 1ms, crash: m5 }',
+    '{ at: 8s, crash: m4 }',
+  ])
+  const serving = ['m1', 'm2', 'm3', 'm4', 'm5']
+
+  expect(waiveRecovery(run, { ...CHECK, serving })).toHaveLength(2)
+})
+
+test('a waiver names the last removal of a machine', () => {
+  const run = finish('cluster: 3\nduration: 14s', [
+    '{ at: 9s, remove-member: m3 }',
+    '{ at: 11s, etcdctl: { run: member add m3 --peer-urls=no-url, to: m1 }, allow-failure: true }',
+  ])
+
+  expect([findRemoval(run, 'm3', ms(10_000))?.t, findRemoval(run, 'm3')?.t]).toEqual([
+    ms(9000),
+    ms(11_000),
+  ])
+})

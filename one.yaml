@@ -1,0 +1,2 @@
+cluster: 1
+duration: 5s
