@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest'
 import { ms } from '../../../src/base/time.ts'
+import { simulate } from '../../../src/frontends/testing/testing.ts'
 import { recordsOf } from '../../../src/harness/engine/run-view.ts'
 import {
   addNotServing,
@@ -11,6 +12,7 @@ import {
   waiveRecovery,
 } from '../../../src/harness/verdict/waivers.ts'
 import type { Simulation } from '../../../src/index.ts'
+import { parseText } from '../../search/subjects.ts'
 import { fillDisk, finish, start } from './finish.ts'
 
 const ONE = 'cluster: 1\nduration: 12s'
@@ -297,4 +299,46 @@ test('a waiver names the last removal of a machine', () => {
     ms(9000),
     ms(11_000),
   ])
+})
+
+describe('a machine that an application has added, and that was never started', () => {
+  const PEER_URLS = ['http://10.10.10.2:2380']
+  // An application's request enters the trace only if a step waits for it.
+  const scenario = parseText(`etcd-version: "3.4"
+cluster: { size: 1, flags: [--enable-v2] }
+steps: [{ at: 0s, when: { kind: app.requested }, pause: m1, duration: 1ms }]
+machines: [{ name: m2, private-ipv4: 10.10.10.2, bare: true }]
+duration: 10s`)
+
+  test.each([
+    ['MemberAdd', 'off'],
+    ['MemberList', undefined],
+  ] as const)('is waived only for a call that adds a member: %s', async (method, state) => {
+    await simulate(scenario, { seed: 1 }, async (world) => {
+      const message = method === 'MemberAdd' ? { peerUrls: PEER_URLS, isLearner: true } : {}
+      await world.runApp(
+        async (machine) =>
+          void (await world.v3(machine).call(`etcdserverpb.Cluster/${method}`, message)),
+        { on: ['m1'] },
+      )
+
+      expect(stateOf(world.simulation, 'm2')).toBe(state)
+    })
+  })
+
+  test.each([
+    ['POST', 'members', 'off'],
+    ['GET', 'members', undefined],
+    ['POST', 'keys/a', undefined],
+  ])('is waived only for a request that adds a member: %s /v2/%s', async (method, path, state) => {
+    await simulate(scenario, { seed: 1 }, async (world) => {
+      const body = method === 'POST' ? JSON.stringify({ peerURLs: PEER_URLS }) : null
+      const request = { method, body, headers: { 'content-type': 'application/json' } }
+      await world.runApp(async () => void (await fetch(`${world.url('m1')}/v2/${path}`, request)), {
+        on: ['m1'],
+      })
+
+      expect(stateOf(world.simulation, 'm2')).toBe(state)
+    })
+  })
 })
