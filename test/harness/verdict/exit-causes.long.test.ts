@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest'
 import { parse, stringify } from 'yaml'
 import { listErrorExits } from '../../../src/harness/verdict/evidence/error-exits.ts'
 import { explainExits } from '../../../src/harness/verdict/exits.ts'
+import { decideVerdict } from '../../../src/harness/verdict/verdict.ts'
 import { fillDisk, finish } from './finish.ts'
 
 /** Returns the cause of the first allowed exit, or undefined if an exit has none. There must be an exit. */
@@ -102,6 +103,7 @@ test('an exit of the discovery service is not one of the cluster', () => {
     true,
   )
   expect(listErrorExits(run)).toEqual([])
+  expect(decideVerdict(run).failures).toEqual([])
 })
 
 test('a DNS fault of another machine does not excuse a wrong name', () => {
@@ -170,11 +172,12 @@ machines: [{ name: m9, private-ipv4: 10.10.10.9, bare: true }]
 duration: 30s`
 
   test.each([
-    ['is excused if a peer waits for the service', '10s', '9s', true],
-    ['is not excused if the peer had finished before', '10s', '13s', false],
-    ['is not excused if the peer began afterwards', '11s', '2s', false],
-  ])('%s', (_, bootAt, faultAt, isExcused) => {
-    const steps = [`{ at: ${faultAt}, crash: discovery, duration: 1s }`, join('14s')]
+    ['is excused if a peer waits for the service', '10s', '9s', '14s', true],
+    ['is not excused if the peer had finished before', '10s', '13s', '14s', false],
+    ['is not excused if the peer has waited for it long ago', '0s', '1s', '25s', false],
+    ['is not excused if the peer began afterwards', '11s', '2s', '14s', false],
+  ])('%s', (_, bootAt, faultAt, joinAt, isExcused) => {
+    const steps = [`{ at: ${faultAt}, crash: discovery, duration: 1s }`, join(joinAt)]
 
     expect(findCause(scenario(bootAt), steps) !== undefined).toBe(isExcused)
   })
@@ -186,4 +189,29 @@ test('a machine may find the cluster full after one of its requests has failed',
   const steps = ['{ at: 8s, drop-response: { from: m2, method: GET } }', '{ at: 8s, boot: m2 }']
 
   expect(findCause(scenario, steps)).toBeDefined()
+})
+
+test('an addition that the peer has applied does not excuse a joiner that gives two peers one name', () => {
+  const [m1, m2, m3] = [1, 2, 3].map((n) => `http://10.10.10.${n}:2380`)
+  const steps = [
+    `{ at: 10s, etcdctl: "member add m3 --learner --peer-urls=${m3}" }`,
+    `{ at: 11s, boot: { machine: m3, flags: [--initial-cluster-state=existing, "--initial-cluster=m1=${m1},m1=${m2},m3=${m3}"] } }`,
+  ]
+
+  expect(findCause('cluster: { size: 2, spares: 1 }\nduration: 15s', steps)).toBeUndefined()
+})
+
+test('of two losses of its database, the later one is named', () => {
+  const run = finish(
+    'etcd-version: "3.4"\ncluster: { size: 3, flags: [--snapshot-count=1] }\nduration: 14s',
+    [
+      '{ at: 7s, crash: m3, duration: 2s }',
+      '{ at: 7.1s, backup-disk: m3 }',
+      '{ at: 7.2s, wipe: { machine: m3, file: database } }',
+      '{ at: 7.3s, restore-disk: m3 }',
+      '{ at: 7.4s, wipe: { machine: m3, file: database } }',
+    ],
+  )
+
+  expect(explainExits(run, []).allowed).toMatchObject([{ cause: { at: 7_400_000 } }])
 })

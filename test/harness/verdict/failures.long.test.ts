@@ -234,3 +234,31 @@ test('a repeated request says how many were sent before the run ended', () => {
     { message: expect.stringContaining('after 2 of its 3 requests') },
   ])
 })
+
+test('a scenario without `fixed-seed` gets no hint about its seed', () => {
+  const [failure] = listFailures(`${ONE}\nseed: 1\nexpect: [{ at: 9s, leader: none }]`, [], {
+    seed: '2',
+  })
+
+  expect(failure).toBeDefined()
+  expect(`${failure?.hint}`).not.toContain('fixed-seed')
+})
+
+test('failed requests and faults without a target are reported in the order of their times', () => {
+  const failures = listFailures(ONE, [
+    '{ at: 5s, etcdctl: member remove abc }',
+    '{ at: 6s, heal: true }',
+    '{ at: 7s, etcdctl: member remove def }',
+  ])
+
+  expect(failures.map(({ at }) => Math.floor(at / 1_000_000))).toEqual([5, 6, 7])
+})
+
+test('an exit that had a cause, and recurs after its fault is over, is reported as lasting', () => {
+  const failures = listFailures('cluster: { size: 1, spares: 1 }\nduration: 15s', [
+    '{ at: 8s, pause: m1, duration: 3s }',
+    '{ at: 8s, boot: { machine: m2, flags: [--initial-cluster-state=existing, "--initial-cluster=m1=http://10.10.10.1:9,m2=http://10.10.10.2:2380"] } }',
+  ])
+
+  expect(failures).toMatchObject([{ expected: 'etcd to serve again after its exit' }])
+})

@@ -36,3 +36,16 @@ test('a running member with a wrong token is not excused by a peer that is back'
 
   expect(listMachines(text, ['{ at: 1ms, crash: m3, duration: 1s }'])).toContain('m2')
 })
+
+test.each([
+  ['is excused by a fault during its boot', '{ at: 2s, pause: m1, duration: 1s }', []],
+  ['is not excused without a fault', '', ['m1']],
+])('a machine that has not received its user-data %s', (_, fault, machines) => {
+  const scenario = `machines:
+  - name: m1
+    private-ipv4: 10.10.10.1
+    datasources: [{ provider: ec2, available: never, user-data: "#cloud-config\\ncoreos:\\n  units:\\n    - { name: etcd.service, command: start }\\n" }]
+duration: 6s`
+
+  expect(listMachines(scenario, [fault])).toEqual(machines)
+})

@@ -4,9 +4,13 @@ import { describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { seconds } from '../../../src/base/time.ts'
 import { observeBaseline } from '../../../src/harness/verdict/baseline.ts'
-import { describeExemption, isSetAside } from '../../../src/harness/verdict/exemption.ts'
+import {
+  describeExemption,
+  describeUncheckedExpectations,
+  isSetAside,
+} from '../../../src/harness/verdict/exemption.ts'
 import { explainStuckSince, listRestarts, recover } from '../../../src/harness/verdict/recovery.ts'
-import { decideStuckClients } from '../../../src/harness/verdict/search-verdict.ts'
+import { decideCase, decideStuckClients } from '../../../src/harness/verdict/search-verdict.ts'
 import { createSubject, parseText } from '../../search/subjects.ts'
 import { finish, start } from './finish.ts'
 
@@ -116,10 +120,38 @@ duration: 1s`)
     expect(recovered.now > seconds(30)).toBe(lasting.length > 0)
   })
 
-  test('waits for a member that is being replaced', () => {
-    const run = start('cluster: 3\nduration: 1m', ['{ at: 10s, replace-member: m3, duration: 3s }'])
-    run.runUntil('10.5s')
+  test.each(['4s', '10s'])('waits for a member that is being replaced since %s', (at) => {
+    const run = start('cluster: 3\nduration: 1m', [
+      `{ at: ${at}, replace-member: m3, duration: 3s }`,
+    ])
+    run.runUntil(at)
 
-    expect(recover(run, CHECK).world.replacements).toEqual([])
+    const recovered = recover(run, { ...CHECK, audit: { audit: { to: ['m1'] } } })
+
+    expect(recovered.world.replacements).toEqual([])
   })
+})
+
+test('an expectation intends a history that is not linearizable, also beside another assertion', () => {
+  const run = finish(
+    'cluster: 1\nduration: 14s\nexpect: [{ at: 14s, linearizable: false, leader: any }]',
+    [
+      '{ at: 5s, backup-disk: m1 }',
+      '{ at: 6s, put: { key: a, value: v } }',
+      '{ at: 7s, crash: m1, duration: 1s }',
+      '{ at: 7.5s, restore-disk: m1 }',
+      '{ at: 13s, get: { key: a }, allow-failure: true }',
+    ],
+  )
+
+  expect(decideCase(run, undefined, { isSearch: true }).found).toEqual([])
+})
+
+test('expectations are reported as unchecked only in a written scenario', () => {
+  const scenario = parseText('cluster: 1\nduration: 5s\nexpect: [{ at: 5s, healthy: true }]')
+
+  expect(describeUncheckedExpectations(scenario)).toContain(
+    '1 expectation checked only without faults',
+  )
+  expect(describeUncheckedExpectations({ ...scenario, fuzz: { etcdVersion: '3.6' } })).toBeNull()
 })
