@@ -120,7 +120,7 @@ duration: 1s`)
     expect(recovered.now > seconds(30)).toBe(lasting.length > 0)
   })
 
-  test.each(['4s', '10s'])('waits for a member that is being replaced since %s', (at) => {
+  test.each(['4s', '10s'] as const)('waits for a member that is being replaced since %s', (at) => {
     const run = start('cluster: 3\nduration: 1m', [
       `{ at: ${at}, replace-member: m3, duration: 3s }`,
     ])
