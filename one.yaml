@@ -1,2 +1,0 @@
-cluster: 1
-duration: 5s

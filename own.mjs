@@ -1,1 +1,0 @@
-export const properties = [{ kind: 'sometimes', name: 'term 3', predicate: ({ leaders }) => leaders[0]?.term === 3 }, { kind: 'sometimes', name: 'term 9', predicate: ({ leaders }) => leaders[0]?.term === 9 }]
