@@ -36,9 +36,10 @@ test('each exit of a removed member that has to serve is counted', () => {
 })
 
 describe('a member that stays down', () => {
-  const decide = (claim: string) =>
+  const decide = (claim: string, ...steps: string[]) =>
     listFailures(`cluster: 3\nduration: 15s\nexpect: [${claim}]`, [
       '{ at: 8s, crash: { machine: m3, disk: wiped }, duration: 1s }',
+      ...steps,
     ]).filter(({ kind }) => kind === 'system')
 
   test.each([
@@ -54,10 +55,16 @@ describe('a member that stays down', () => {
 
   test.each([
     '{ since: 14s, never: { healthy: true } }',
-    '{ since: 14s, never: { leader: any } }',
-    '{ at: 15s, leader: none }',
     '{ by: 15s, journal: already been bootstrapped, on: m3 }',
   ])('is declared by %s', (claim) => expect(decide(claim)).toEqual([]))
+
+  test.each(['{ since: 14s, never: { leader: any } }', '{ at: 15s, leader: none }'])(
+    'is declared by %s only if the cluster ends without a leader',
+    (claim) => {
+      expect(decide(claim, '{ at: 11s, crash: m2 }')).toEqual([])
+      expect(decide(claim)).toHaveLength(1)
+    },
+  )
 })
 
 test.each([
@@ -254,11 +261,11 @@ test('failed requests and faults without a target are reported in the order of t
   expect(failures.map(({ at }) => Math.floor(at / 1_000_000))).toEqual([5, 6, 7])
 })
 
-test('an exit that had a cause, and recurs after its fault is over, is reported as lasting', () => {
+test('a pause of a peer does not explain the exit of a joiner that has a wrong URL for it', () => {
   const failures = listFailures('cluster: { size: 1, spares: 1 }\nduration: 15s', [
     '{ at: 8s, pause: m1, duration: 3s }',
     '{ at: 8s, boot: { machine: m2, flags: [--initial-cluster-state=existing, "--initial-cluster=m1=http://10.10.10.1:9,m2=http://10.10.10.2:2380"] } }',
   ])
 
-  expect(failures).toMatchObject([{ expected: 'etcd to serve again after its exit' }])
+  expect(failures).toMatchObject([{ expected: 'etcd to keep running' }])
 })
