@@ -138,6 +138,10 @@ export class PropertyMonitor implements WorldSink {
     )
   }
 
+  get count(): number {
+    return this.watched.length
+  }
+
   /** True if there are properties that will apply once the cluster is up. */
   get awaitsCluster(): boolean {
     return this.startedAt === undefined && this.watched.length > 0

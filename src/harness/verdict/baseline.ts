@@ -75,6 +75,8 @@ export function observeBaseline(ended: Simulation, trustsHealth = false): Baseli
     ...(!isWhole && { to: serving }),
     ...(hasFixedSize && { 'min-members': serving.length }),
     ...((mix.auth || mix.alarm) && { mix }),
+    // The wait for the expiry is costly if properties are evaluated after each event.
+    ...(simulation.properties.count > 0 && { ttl: false }),
   }
   const step: Step = { audit: Object.keys(fields).length === 0 || fields }
   const isAudited =
