@@ -107,9 +107,13 @@ function listExitsOfOutage(run: Simulation, machine: string): readonly EtcdExit[
   return sinceChange.length > 0 ? sinceChange : exits
 }
 
-/** Returns true if a machine's etcd is down after an exit that the scenario asserts. */
-export const isDownAsAsserted = (input: EvidenceInput, machine: string): boolean =>
-  listExitsOfOutage(input.simulation, machine).some((exit) => assertsExit(input, exit))
+/** Returns true if a machine's etcd is down after an exit that the scenario asserts, and was not changed since. */
+export function isDownAsAsserted(input: EvidenceInput, machine: string): boolean {
+  const changedAt = findLastChange(input.simulation, machine)
+  return listExitsOfOutage(input.simulation, machine).some(
+    (exit) => exit.at >= changedAt && assertsExit(input, exit),
+  )
+}
 
 const hasLeader = (run: Simulation): boolean => leaderOf(run) !== null
 
