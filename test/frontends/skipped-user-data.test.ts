@@ -2,25 +2,13 @@ import { expect, test } from 'vitest'
 import { runScenario, scenario } from '../../src/index.ts'
 import { decodeDataUrl } from '../../src/machine/ignition/data-url.ts'
 import { etcdsim, writeTempFile } from './cli/run-cli.ts'
+import { cloudConfig, docker, ETCD, FETCH } from './cloud-config.ts'
 
-const ETCD = 'ExecStart=/usr/bin/etcd --data-dir=/var/lib/kv'
-const FETCH = 'Type=oneshot\nExecStart=/usr/bin/curl http://a'
+const UNITS = '/etc/systemd/system'
+const TMPFILES = '/etc/tmpfiles.d/a.conf'
+const ETCDCTL = '[Service]\nExecStart=/usr/bin/etcdctl defrag'
+const WRAPPER = 'ExecStart=/usr/lib/flatcar/etcd-wrapper'
 const WIPE = 'ExecStopPost=/usr/bin/rm -rf /var/lib/kv $private_ipv4'
-const docker = (options: string) =>
-  `ExecStart=/usr/bin/docker run ${options} quay.io/coreos/etcd:v3.5.0 etcd --data-dir /data/kv --listen-client-urls=http://0.0.0.0:2379`
-
-/** Starts a service for each name, and writes a file for each path. */
-function cloudConfig(entries: Record<string, string | undefined>): string {
-  const all = Object.entries(entries)
-  const files = all.flatMap(([path, content]) => (path.includes('/') ? { path, content } : []))
-  const units = all
-    .filter(([name]) => !name.includes('/'))
-    .map(([name, lines]) => {
-      const content = `[Service]\n${lines}`.replace(/^/gm, '      ')
-      return `  - name: ${name}.service\n    command: start\n    content: |\n${content}\n`
-    })
-  return `#cloud-config\ncoreos:\n  units:\n${units.join('')}write_files: ${JSON.stringify(files, null, 1)}\n`
-}
 
 const warningsOf = (userData: string) =>
   runScenario(
@@ -64,6 +52,14 @@ test.each([
   ['/opt/mkdir', { kv: `ExecStartPre=/opt/mkdir\n${ETCD}`, '/opt/mkdir': '#!/bin/sh' }],
   ['/opt/a', { kv: 'ExecStart=/opt/a', '/opt/a': '/opt/b', '/opt/b': 'etcd' }],
   ['/bin/sh', { kv: "ExecStart=/bin/sh -c 'exec /usr/bin/etcd'" }],
+  ['etcdctl in a.service', { kv: ETCD, a: 'ExecStart=/usr/bin/etcdctl get /a' }],
+  ['nft in a.service', { kv: ETCD, a: 'ExecStart=/usr/sbin/nft -f /etc/rules' }],
+  ['/opt/fw', { kv: ETCD, a: 'ExecStart=/opt/fw', '/opt/fw': '#!/bin/sh\niptables -P INPUT DROP' }],
+  [TMPFILES, { kv: ETCD, [TMPFILES]: 'R! /var/lib/kv' }],
+  [TMPFILES, { kv: ETCD, [TMPFILES]: 'd /var/lib/kv 0700 etcd etcd 10d' }],
+  ['empties /run', { kv: 'ExecStart=/usr/bin/etcd --data-dir=/run/etcd' }],
+  ['empties /tmp', { kv: docker('--net=host -v /tmp/a:/data') }],
+  ['empties /run', { kv: `${WRAPPER}\nEnvironment=ETCD_DATA_DIR=/run/etcd` }],
   ['var.mount', { kv: ETCD, '/etc/systemd/system/var.mount': '[Mount]\nWhere=/var' }],
 ])('warns of "%s"', (part, entries) => {
   expect(warningsOf(cloudConfig(entries))).toEqual([expect.stringContaining(part)])
@@ -73,7 +69,10 @@ test.each([
   ['mkdir and chown', { kv: `ExecStartPre=/bin/mkdir /a ; chown etcd /a\n${ETCD}` }],
   ['a command that is reset', { kv: `${WIPE}\nExecStopPost=\n${ETCD}` }],
   ['a unit with a similar name', { kv: ETCD, a: 'ExecStart=/bin/systemctl start kv-backup' }],
-  ['a client', { kv: ETCD, a: 'ExecStart=/usr/bin/etcdctl get /a\n[Unit]\nAfter=kv.service' }],
+  ['etcdctl in a unit that is not started', { kv: ETCD, [`${UNITS}/a.service`]: ETCDCTL }],
+  ['a rule of tmpfiles.d that creates', { kv: ETCD, [TMPFILES]: 'd /var/lib/kv 0700 etcd etcd -' }],
+  ['a rule of tmpfiles.d for a sibling', { kv: ETCD, [TMPFILES]: 'R /var/lib/kv-backups' }],
+  ['a data directory in /running', { kv: 'ExecStart=/usr/bin/etcd --data-dir=/running' }],
   [
     'mapped ports and volumes',
     { kv: `ExecStop=docker rm a\n${docker('--rm -p 1:2379 -v /a:/data:Z')}` },
@@ -86,6 +85,102 @@ test.each([
   ],
 ])('does not warn of %s', (_, entries) => {
   expect(warningsOf(cloudConfig(entries))).toEqual([])
+})
+
+test.each([
+  ['/var/lib/kv/member', true],
+  ['/var/lib//kv/', true],
+  ['/var/lib/a/../kv', true],
+  ['/var/lib/k*', true],
+  ['/var/lib', true],
+  ['-C/var/lib/kv', true],
+  ['/', false],
+  ['/var/lib/kv-backups', false],
+  ['/var/lib/kv.*', false],
+  ['/backup/var/lib/kv', false],
+])('a command that names %s concerns the data directory: %s', (path, concerns) => {
+  const warnings = warningsOf(cloudConfig({ kv: ETCD, a: `ExecStart=/usr/bin/find ${path}` }))
+
+  expect(warnings).toHaveLength(concerns ? 1 : 0)
+})
+
+test.each([
+  ['/usr/bin/rm -r /srv/a/kv', true],
+  ['/usr/bin/rm -r /data/kv', false],
+  ['/usr/bin/docker run -v /srv/a:/b busybox rm -r /b/kv', true],
+  ['/usr/bin/docker run -v /:/host busybox rm -r /host/srv/a/kv', true],
+  ['/usr/bin/docker run -v /b:/srv/a busybox rm -r /srv/a/kv', false],
+])('%s concerns the data of a container: %s', (command, concerns) => {
+  const entries = { kv: docker('--net=host -v /srv/a:/data'), a: `ExecStart=${command}` }
+
+  expect(warningsOf(cloudConfig(entries))).toHaveLength(concerns ? 1 : 0)
+})
+
+test.each([
+  ['-p2379:2379', true],
+  ['-itp 2379:2379/tcp', true],
+  ['--publish=2379-2380:2379-2380', true],
+  ['-p 10.10.10.1:2379:2379', true],
+  ['-p [::]:2379:2379', true],
+  ['-p published=2379,target=2379', true],
+  ['-p 2379', false],
+  ['-p 10.10.10.1::2379', false],
+  ['-p 2379:2379/udp', false],
+  ['-p 3000-4000:2379', false],
+  ['-p 127.0.0.1:2379:2379', false],
+  ['-p [::1]:2379:2379', false],
+  ['-p 2379:23790', false],
+])('%s publishes the client port: %s', (option, publishes) => {
+  expect(warningsOf(cloudConfig({ kv: docker(`${option} -v /a:/data`) }))).toEqual(
+    publishes ? [] : [expect.stringContaining('own network')],
+  )
+})
+
+test.each([
+  ['-v/a:/data/', true],
+  ['--volume=a:/data/kv:rw,z', true],
+  ['-v /ro:/data', true],
+  ['--mount type=bind,src=/a,dst=/data,readonly=false', true],
+  ['-v /a:/data:ro -v /b:/data/kv', true],
+  ['-v /data', false],
+  ['-v /a:/dat', false],
+  ['-v /a:/data:z,ro', false],
+  ['-v /a:/data -v /b:/data/kv:ro', false],
+  ['--mount type=bind,src=/a,dst=/data,ro', false],
+  ['--mount type=tmpfs,target=/data', false],
+])('%s keeps the data directory: %s', (option, keeps) => {
+  expect(warningsOf(cloudConfig({ kv: docker(`--net=host ${option}`) }))).toEqual(
+    keeps ? [] : [expect.stringContaining('own data directory')],
+  )
+})
+
+test('reads the settings of a container from its configuration file', () => {
+  const kv = docker('--net=host -v /a:/kept -v /etc/kv:/conf').replace(
+    /--data.*/,
+    '--config-file /conf/a.yml',
+  )
+  const warningsWith = (directory: string) =>
+    warningsOf(cloudConfig({ kv, '/etc/kv/a.yml': `data-dir: ${directory}` }))
+
+  expect(warningsWith('/kept')).toEqual([])
+  expect(warningsWith('/lost')).toEqual([expect.stringContaining('own data directory')])
+})
+
+test.each([
+  [
+    'a.service',
+    [
+      { name: 'a.service', content: ETCDCTL },
+      { name: 'a.timer', command: 'start', content: '[Timer]\nOnBootSec=1h' },
+    ],
+  ],
+  ['iptables-restore.service', [{ name: 'iptables-restore.service', command: 'start' }]],
+])('warns of %s, which runs without a command of its own in the user-data', (name, others) => {
+  const units = [{ name: 'kv.service', command: 'start', content: `[Service]\n${ETCD}` }, ...others]
+
+  expect(warningsOf(`#cloud-config\ncoreos: ${JSON.stringify({ units }, null, 1)}\n`)).toEqual([
+    expect.stringContaining(`${name} is not simulated`),
+  ])
 })
 
 test('warns of runcmd beside coreos, and still examines the units', () => {

@@ -19,7 +19,6 @@ import {
   type FailureFacts,
   listExpectedViolations,
   type RunWarning,
-  warnOfOmissions,
 } from '../../harness/engine/failure.ts'
 import { wrapProperties } from '../../harness/engine/properties.ts'
 import { Simulation } from '../../harness/engine/simulation.ts'
@@ -340,6 +339,7 @@ export async function runWorld<T>(
       hasGeneratedFaults,
       isSearch,
       hasInput: input !== undefined,
+      isDrawn: drawn !== undefined,
       deferred,
     })
     if (input !== undefined && apps.started.length > 0)
@@ -362,10 +362,7 @@ export async function runWorld<T>(
   const isSkipped = fc.PreconditionFailure.isFailure(scheduler.failure?.value)
   // The error of fast-check has no message, and `simulate` or a replay may show it.
   if (isSkipped) Object(scheduler.failure?.value).message ||= 'The condition of fc.pre() is false.'
-  printWarnings(
-    test.name,
-    world.result?.warnings ?? warnOfOmissions({ warnings: run.warnings, droppedChecks: [] }),
-  )
+  printWarnings(test.name, world.result?.warnings ?? run.parts.notSimulated.warnings)
   const replay = { test: test.name, seed: run.seed, faults, isSearch, baseline, drawn, input }
   const failed = {
     run,

@@ -65,9 +65,13 @@ export interface RunWarning {
     | 'idle-assertion'
     | 'unhealthy'
     | 'not-simulated'
+    | 'unused-allow-skipped'
     | 'not-checked'
     | 'waived-recovery'
-  /** Identifies the step, assertion or state that the warning is about, equally for all seeds. */
+  /**
+   * Identifies the step, assertion or state that the warning is about, equally for all seeds. For
+   * `not-simulated`, it is the item of `allow-skipped` that accepts the warning.
+   */
   readonly subject: string
   /** The warning, as one line. */
   readonly message: string
@@ -75,21 +79,11 @@ export interface RunWarning {
   readonly location: SourceLocation | null
 }
 
-/** Returns the warnings about the settings that were not simulated and the invariants that were not checked. */
-export function warnOfOmissions(run: {
-  readonly warnings: readonly string[]
-  readonly droppedChecks: readonly string[]
-}): readonly RunWarning[] {
-  const warn = (kind: RunWarning['kind'], message: string) => ({
-    kind,
-    subject: message,
-    message,
-    location: null,
-  })
-  const ofSettings = run.warnings.map((message) => warn('not-simulated', message))
-  if (run.droppedChecks.length === 0) return ofSettings
-  const message = `Not checked on a member that loaded a state of which etcdsim has no model: ${run.droppedChecks.join(', ')}.`
-  return [...ofSettings, warn('not-checked', message)]
+/** Returns a warning if some invariants were not checked for a part of the run. */
+export function warnOfDroppedChecks(invariants: readonly string[]): readonly RunWarning[] {
+  if (invariants.length === 0) return []
+  const message = `Not checked on a member that loaded a state of which etcdsim has no model: ${invariants.join(', ')}.`
+  return [{ kind: 'not-checked', subject: message, message, location: null }]
 }
 
 /** A `RunFailure`, with what the verdict and the report need to know about it. */

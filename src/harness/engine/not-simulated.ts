@@ -1,99 +1,155 @@
+// Collects what a run was asked for and does not simulate. There is one warning for each item of
+// `allow-skipped`, which is its subject, however many machines, files and lines it concerns.
+
 import { formatNameList } from '../../base/text/name-list.ts'
+import { findClosestName } from '../../base/text/suggest.ts'
 import { ETCD2_VERSION } from '../../base/version.ts'
 import type { EtcdTransientEvent } from '../../etcd/shared/event.ts'
 import type { ConfigFilesWritten } from '../../machine/cloudinit/event.ts'
-import { findSkipped } from '../../machine/init/skipped.ts'
+import type { Omission } from '../../machine/init/omission.ts'
+import { examineDataDir, findSkipped } from '../../machine/init/skipped.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
-import type { MachineConfig } from '../../world/config.ts'
+import { isDiscoveryHost } from '../../world/host-roles.ts'
 import type { TraceRecord, WorldSink } from '../../world/trace-record.ts'
+import type { Scenario } from '../scenario/scenario.ts'
+import type { RunWarning } from './failure.ts'
 
-const ETCD2 = `etcd 2 is not simulated. etcd ${ETCD2_VERSION} runs instead, with the v2 API enabled.`
+const ETCD2: Omission = {
+  item: 'etcd2',
+  what: 'etcd 2',
+  fix: `etcd ${ETCD2_VERSION} runs instead, with the v2 API enabled. Choose a simulated version`,
+}
+
+const HOSTS: Omission = {
+  item: '/etc/hosts',
+  what: '/etc/hosts',
+  fix: 'To make a hostname resolve, list it under "names" of its machine in the scenario, and remove the file',
+}
 
 /** The files that affect etcd on a real machine, but not in the same way on a simulated one. */
-const FILES: readonly (readonly [path: RegExp, warning: string])[] = [
-  [
-    /^\/etc\/hosts$/,
-    '/etc/hosts is not simulated. To make a hostname resolve, list it under "names" of its machine in the scenario.',
-  ],
+const FILES: readonly (readonly [path: RegExp, omission: Omission])[] = [
+  [/^\/etc\/hosts$/, HOSTS],
   [/\/etcd2\.service\.d\//, ETCD2],
 ]
 
-export interface NotSimulatedWarning {
-  readonly message: string
-  /** The user-data that the warning concerns. The line is 1-based, or 0 if unknown. */
+interface Finding extends Omission {
+  /** The user-data that it is in. The line is 1-based, or 0 if unknown. */
   readonly source?: { readonly file: string; readonly line: number }
 }
 
-export function formatNotSimulated({ message, source }: NotSimulatedWarning): string {
-  if (source === undefined) return message
-  return `${source.file}${source.line === 0 ? '' : `:${source.line}`}: ${message}`
+export interface NotSimulatedWarning extends RunWarning {
+  /** The user-data with whose name the message begins, if any. */
+  readonly file?: string | undefined
 }
 
-/** Collects the flags, feature gates, files and programs of a run that are not simulated. */
+type Settings = Pick<Scenario, 'machines' | 'allowedSkips'>
+
 export class NotSimulatedSettings implements WorldSink {
-  /** The names of flags and feature gates. */
-  private readonly names: Set<string>
-  /** The warnings about files and programs, by their text. */
-  private readonly others: Map<string, NotSimulatedWarning>
-  private readonly machines: readonly MachineConfig[]
+  private readonly scenario: Settings
+  private readonly findings: Finding[]
+  /** True once etcd has run on a machine other than those of the discovery service. */
+  private hasEtcd: boolean
   /** Each user-data that has been examined, with the paths of its machine's files. */
   private readonly examined = new Set<string>()
 
-  constructor(
-    machines: readonly MachineConfig[],
-    names: Iterable<string> = [],
-    others: Iterable<[string, NotSimulatedWarning]> = [],
-  ) {
-    this.machines = machines
-    this.names = new Set(names)
-    this.others = new Map(others)
+  constructor(scenario: Settings, findings: readonly Finding[] = [], hasEtcd = false) {
+    this.scenario = scenario
+    this.findings = [...findings]
+    this.hasEtcd = hasEtcd
   }
 
-  /** A warning for each file and program, and one that names all the flags. */
+  /** The warnings that the scenario has not accepted. It can accept none if no etcd has run. */
   get warnings(): readonly NotSimulatedWarning[] {
-    if (this.names.size === 0) return [...this.others.values()]
-    const names = formatNameList([...this.names])
-    const flags = `Real etcd may behave differently, because etcdsim does not simulate ${names}.`
-    return [...this.others.values(), { message: flags }]
+    const allowed = this.hasEtcd ? (this.scenario.allowedSkips ?? []) : []
+    return this.items
+      .filter((item) => allowed.every((one) => one.item !== item))
+      .map((item) => {
+        const findings = this.findings.filter((one) => one.item === item)
+        const advice = findings[0]?.fix === undefined ? 'To accept that' : 'To accept it instead'
+        const accept = ` ${advice}, add ${JSON.stringify(item)} to "allow-skipped" in the scenario.`
+        const message = describe(findings) + (this.hasEtcd ? accept : '')
+        const file = findings[0]?.source?.file
+        return { kind: 'not-simulated', subject: item, message, location: null, file }
+      })
+  }
+
+  /** A warning for each item of `allow-skipped` that matches nothing so far. */
+  get unusedItems(): readonly RunWarning[] {
+    const { items } = this
+    const open = this.warnings.map(({ subject }) => subject)
+    return (this.scenario.allowedSkips ?? [])
+      .filter(({ item }) => !items.includes(item))
+      .map(({ item, location }) => {
+        const closest = findClosestName(item, open)
+        const fix = closest === undefined ? 'Remove it.' : `Did you mean "${closest}"?`
+        const message = `No warning has the item "${item}" of "allow-skipped". ${fix}`
+        return { kind: 'unused-allow-skipped', subject: item, message, location }
+      })
+  }
+
+  private get items(): readonly string[] {
+    return [...new Set(this.findings.map(({ item }) => item))]
   }
 
   emitTransient(record: TraceRecord<DomainEvent>): void {
     const event = record.event as EtcdTransientEvent | ConfigFilesWritten
-    if (event.kind === 'etcd.not-simulated') for (const name of event.settings) this.names.add(name)
+    if (event.kind === 'etcd.not-simulated')
+      for (const { name, what = name } of event.settings) this.add({ item: name, what })
     if (event.kind !== 'config.files-written') return
-    for (const [pattern, warning] of FILES) {
-      if (event.paths.some((path) => pattern.test(path))) this.add({ message: warning })
+    for (const [pattern, omission] of FILES) {
+      if (event.paths.some((path) => pattern.test(path))) this.add(omission)
     }
-    this.warnOfSkipped(event)
+    this.examineUserData(event)
   }
 
-  private add(warning: NotSimulatedWarning): void {
-    this.others.set(formatNotSimulated(warning), warning)
-  }
-
-  private warnOfSkipped(event: ConfigFilesWritten): void {
-    const key = [event.userData, ...event.files.keys()].join()
-    if (this.examined.has(key)) return
-    this.examined.add(key)
-    for (const { line, message } of findSkipped(event)) {
-      // A unit that earlier user-data has left on the disk has been reported with its line.
-      if (line === 0 && this.warnings.some((other) => other.message === message)) continue
-      const source = this.machines
-        .flatMap((machine) => [machine, ...(machine.datasources ?? [])])
-        .find(({ userData }) => userData === event.userData)
-      const file =
-        source === undefined ? 'user-data of a step' : (source.userDataFile ?? 'user-data')
-      this.add({ message, source: { file, line } })
-    }
-  }
-
-  emit({ event }: TraceRecord): void {
-    if (event.kind === 'journal.line' && event.source === 'etcd2') this.add({ message: ETCD2 })
+  emit({ event, machine }: TraceRecord): void {
+    if (event.kind === 'journal.line' && event.source === 'etcd2') this.add(ETCD2)
+    if (event.kind !== 'etcd.configured' || isDiscoveryHost(machine ?? '')) return
+    this.hasEtcd = true
+    for (const omission of examineDataDir(event.dataDir)) this.add(omission)
   }
 
   repeat(): void {}
 
   fork(): NotSimulatedSettings {
-    return new NotSimulatedSettings(this.machines, this.names, this.others)
+    return new NotSimulatedSettings(this.scenario, this.findings, this.hasEtcd)
   }
+
+  /** A finding without a line, such as a unit that earlier user-data has left, adds nothing to an equal one. */
+  private add(finding: Finding): void {
+    const { item, what, source } = finding
+    const isKnown = this.findings.some(
+      (other) =>
+        other.item === item &&
+        other.what === what &&
+        (!source?.line || other.source?.file === source.file),
+    )
+    if (!isKnown) this.findings.push(finding)
+  }
+
+  private examineUserData(event: ConfigFilesWritten): void {
+    const key = [event.userData, ...event.files.keys()].join()
+    if (this.examined.has(key)) return
+    this.examined.add(key)
+    const source = this.scenario.machines
+      .flatMap((machine) => [machine, ...(machine.datasources ?? [])])
+      .find(({ userData }) => userData === event.userData)
+    const file = source === undefined ? 'user-data of a step' : (source.userDataFile ?? 'user-data')
+    for (const { line, ...omission } of findSkipped(event))
+      this.add({ ...omission, source: { file, line } })
+  }
+}
+
+/** Describes the findings of one item, at the place of the first. */
+function describe(findings: readonly Finding[]): string {
+  const [{ source, fix } = { source: undefined, fix: undefined }] = findings
+  const parts = [...new Set(findings.map(({ what }) => what))]
+  if (fix === undefined)
+    return `Real etcd may behave differently, because etcdsim does not simulate ${parts.join(' and ')}.`
+  const place =
+    source === undefined ? '' : `${source.file}${source.line ? `:${source.line}` : ''}: `
+  const files = new Set(findings.flatMap((one) => one.source?.file ?? []))
+  const others = [...files].filter((file) => file !== source?.file)
+  const also = others.length > 0 ? `, also in ${formatNameList(others)}` : ''
+  return `${place}${parts.join(' and ')} ${parts.length > 1 ? 'are' : 'is'} not simulated${also}. ${fix}.`
 }

@@ -62,7 +62,7 @@ import { ExpectationMonitor, type ExpectationResult } from './expectation-monito
 import type { FailureFacts } from './failure.ts'
 import { IntendedMembers } from './intended-members.ts'
 import { MemberNames } from './member-names.ts'
-import { formatNotSimulated, NotSimulatedSettings } from './not-simulated.ts'
+import { NotSimulatedSettings } from './not-simulated.ts'
 import { PropertyMonitor } from './property-monitor.ts'
 import { Recording } from './recording.ts'
 import { readDiscoveryToken, readV3DiscoveryToken } from './registry-view.ts'
@@ -258,7 +258,7 @@ export class Simulation {
       monitor: new ExpectationMonitor(scenario.expect),
       names: new MemberNames(),
       intended: new IntendedMembers(scenario.machines),
-      notSimulated: new NotSimulatedSettings(scenario.machines),
+      notSimulated: new NotSimulatedSettings(scenario),
       recording: new Recording(options.keepSteps ?? true),
     })
   }
@@ -321,7 +321,7 @@ export class Simulation {
    * is not simulated. Empty if there are none.
    */
   get warnings(): readonly string[] {
-    return this.parts.notSimulated.warnings.map(formatNotSimulated)
+    return this.parts.notSimulated.warnings.map(({ message }) => message)
   }
 
   /** @internal The invariants that could not be checked for a part of the run. */

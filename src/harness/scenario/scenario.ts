@@ -74,6 +74,11 @@ export interface Scenario {
   readonly expectedFailure: readonly string[] | null
   /** If true, the run can pass although etcd breaks by itself or the cluster never comes up. */
   readonly allowsEtcdFailure?: boolean
+  /** The items of `allow-skipped`. Each accepts the warning of kind `not-simulated` with that subject. */
+  readonly allowedSkips?: readonly {
+    readonly item: string
+    readonly location: SourceLocation | null
+  }[]
   /** If true, a warning fails the run. */
   readonly isStrict?: boolean
   /** Simulated wall-clock time at the start of the run, in microseconds since the Unix epoch. */

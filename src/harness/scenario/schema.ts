@@ -603,6 +603,12 @@ export const scenarioSchema = z.strictObject({
     .describe(
       'If true, the run can pass although etcd breaks by itself or the cluster never comes up, and does not warn about health. Default: false.',
     ),
+  'allow-skipped': z
+    .array(z.string().trim().min(1))
+    .optional()
+    .describe(
+      'What is not simulated and has been judged harmless: helper units, directives, container options, paths, top-level keys or flags of etcd. Each warning prints the item that ends it. An item that ends none is itself a warning.',
+    ),
   strict: z.boolean().optional().describe('If true, a warning fails the run. Default: false.'),
   'expected-failure': z
     .union([stringSchema, z.array(stringSchema).min(1)])

@@ -31,7 +31,7 @@ import {
   formatReason,
   listExpectedViolations,
   type RunWarning,
-  warnOfOmissions,
+  warnOfDroppedChecks,
   withTypeScriptHint,
 } from '../engine/failure.ts'
 import type { Simulation } from '../engine/simulation.ts'
@@ -86,6 +86,8 @@ export interface VerdictOptions {
   readonly end?: StopReason
   /** See `EvidenceInput.hasGeneratedFaults`. Default: false. */
   readonly hasGeneratedFaults?: boolean
+  /** True if an arbitrary has drawn the scenario. Default: false. */
+  readonly isDrawn?: boolean
   /** True if the caller compares the exits with those of a baseline. Default: false. */
   readonly hasBaseline?: boolean
   /** True for a run of a search, also one without faults. Default: false. */
@@ -138,6 +140,7 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
   // 3. etcd broke by itself. 4. The cluster never came up.
   const { exits, neverUp } = system
 
+  const isAsWritten = !hasGeneratedFaults && !options.isDrawn && scenario.saved === undefined
   const warnings = [
     ...faults.warnings,
     ...bugs.warnings,
@@ -150,7 +153,9 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
           ...(options.bodyWarnings ?? []),
         ]),
     ...system.warnings,
-    ...warnOfOmissions(simulation),
+    ...simulation.parts.notSimulated.warnings,
+    ...(isAsWritten ? simulation.parts.notSimulated.unusedItems : []),
+    ...warnOfDroppedChecks(simulation.droppedChecks),
   ]
 
   // Causes come before their effects. Rule 4 and the warnings add nothing to a more specific failure.

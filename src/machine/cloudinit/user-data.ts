@@ -58,20 +58,30 @@ export function findContainerLinuxSection(text: string): RegExpExecArray | null 
 }
 
 /** Top-level keys with which Ubuntu's cloud-init installs or runs programs. */
-const CLOUD_INIT_KEY = /^(runcmd|bootcmd|packages|package_up\w+|apt|snap|yum_repos)(?=\s*:)/m
+const CLOUD_INIT_KEY = /^(runcmd|bootcmd|packages|package_up\w+|apt|snap|yum_repos)(?=\s*:)/gm
 
-/** Returns the first such key, with its 1-based line. */
-export function findCloudInitKey(text: string): { name: string; line: number } | undefined {
-  const key = isForIgnition(text) ? null : CLOUD_INIT_KEY.exec(text)
-  if (key === null) return undefined
-  const name = `"${key[0]}" belongs to the cloud-init of Ubuntu and others, a dialect that`
-  return { name, line: text.slice(0, key.index).split('\n').length }
+export interface UnsupportedPart {
+  /** The top-level key, or `user-data` for the whole text. */
+  readonly key: string
+  /** The subject of a sentence that ends in "is not simulated". */
+  readonly name: string
+  /** 1-based. */
+  readonly line: number
 }
 
+/** Returns the keys that belong to the cloud-init of Ubuntu, in the order of the text. */
+export const listCloudInitKeys = (text: string): readonly UnsupportedPart[] =>
+  [...(isForIgnition(text) ? [] : text.matchAll(CLOUD_INIT_KEY))].map(({ 0: key, index }) => ({
+    key,
+    name: `"${key}" belongs to the cloud-init of Ubuntu and others, a dialect that`,
+    line: text.slice(0, index).split('\n').length,
+  }))
+
 /** Recognizes user-data that a real machine applies, and a simulated one does not. */
-export function findUnsupportedFormat(text: string): { name: string; line: number } | undefined {
-  if (text.startsWith('#!')) return { name: 'User-data that is a script', line: 1 }
-  return /^coreos:/m.test(text) ? undefined : findCloudInitKey(text)
+export function findUnsupportedFormat(text: string): UnsupportedPart | undefined {
+  if (text.startsWith('#!'))
+    return { key: 'user-data', name: 'User-data that is a script', line: 1 }
+  return /^coreos:/m.test(text) ? undefined : listCloudInitKeys(text)[0]
 }
 
 function lineEnd(text: string): number {

@@ -1,6 +1,19 @@
 import { readSetting } from '../../base/text/flag-variable.ts'
+import { createSourceText } from '../../base/text/source.ts'
+import { parseYaml, toPlainValue } from '../../base/text/yaml.ts'
 import { type Command, type CommandLine, expandCommand } from '../systemd/commands.ts'
 import { parseEnvironmentFile } from '../systemd/environment-file.ts'
+import {
+  findVolume,
+  listPublishedPorts,
+  listVolumes,
+  type Option,
+  type PublishedPort,
+  parseOptions,
+  toHostPath,
+  valuesOf,
+} from './container-options.ts'
+import type { Omission } from './omission.ts'
 
 /** The unit settings that affect how a command runs. */
 interface CommandContext {
@@ -17,28 +30,28 @@ interface EtcdContainer {
   readonly command: Command
   /** The image tag without a leading `v`, such as `3.5.16`. `latest` if there is none. */
   readonly imageTag: string
-  /** The settings that the conversion loses, each with the change that avoids it. */
-  readonly skipped: readonly (readonly [subject: string, fix: string])[]
+  /** Where the host keeps etcd's data. Undefined if it is lost with the container. */
+  readonly hostDataDir: string | undefined
+  /** The settings that the conversion loses. */
+  readonly skipped: readonly Omission[]
 }
 
 type Files = ReadonlyMap<string, string>
 
 const FOLLOW_SUBCOMMANDS: ReadonlySet<string> = new Set(['logs', 'attach', 'wait', 'start'])
 
-/** Flags of `docker run` and `rkt run` that take no value. */
-const BOOLEAN_FLAGS =
-  /^(-[ditP]+|--(detach|interactive|tty|rm|privileged|publish-all|init|read-only|inherit-env|no-overlay|trust-keys-from-https))$/
 /**
  * Matches etcd images, e.g. "quay.io/coreos/etcd:v2.0.8", "bitnami/etcd:latest" or
  * "docker://gcr.io/etcd-development/etcd".
  */
 const ETCD_IMAGE = /(?:^|\/)etcd(?::(?:v(?=\d))?(\w[\w.-]*))?(?:@\S+)?$/
 
-const DETACH = /^(?:-[it]*d[it]*|--detach)$/
+const DETACH_OPTIONS = ['-d', '--detach']
 
 /** Returns true if the command exits without waiting for its container. */
 export const isDetached = ({ args }: Command): boolean =>
-  args[0] === 'create' || args.some((arg) => DETACH.test(arg))
+  args[0] === 'create' ||
+  valuesOf(parseOptions(args.slice(1)).options, ...DETACH_OPTIONS).length > 0
 
 /**
  * Converts a `docker run`, `podman run` or `rkt run` of an etcd image to the equivalent plain etcd
@@ -73,10 +86,7 @@ export function unwrapEtcdContainer(
     const inherited = command.environment.get(value)
     addVariable(environment, inherited === undefined ? value : `${value}=${inherited}`)
   }
-  return toContainer(
-    { path, image, words: rest.slice(1), environment, options },
-    createHostMapper(options),
-  )
+  return toContainer({ path, image, words: rest.slice(1), environment, options }, files, true)
 }
 
 function unwrapFollowedContainer(
@@ -90,9 +100,10 @@ function unwrapFollowedContainer(
     const named = command && parseOptions(command.args.slice(1)).options
     if (command === undefined || !named?.some(([key, value]) => key === '--name' && value === name))
       continue
+    const container = unwrapEtcdContainer(command, { ...unit, preCommands: [] }, files)
     // Following the container keeps the unit active, as if it had not detached.
-    const attached = { ...command, args: command.args.filter((arg) => !DETACH.test(arg)) }
-    return unwrapEtcdContainer(attached, { ...unit, preCommands: [] }, files)
+    const skipped = container?.skipped.filter(({ item }) => !DETACH_OPTIONS.includes(item))
+    return container && skipped && { ...container, skipped }
   }
   return undefined
 }
@@ -109,7 +120,7 @@ function unwrapRkt({ args, path }: Command, files: Files): EtcdContainer | undef
   const words = begin < 0 ? [] : args.slice(begin + 1).filter((arg) => arg !== '---')
   // rkt takes options on both sides of the image.
   const { options } = parseOptions(args.slice(1).filter((arg) => arg !== image.input))
-  return toContainer({ path, image, words, environment, options }, (text) => text)
+  return toContainer({ path, image, words, environment, options }, files, false)
 }
 
 interface ContainerSpec extends Pick<Command, 'path' | 'environment'> {
@@ -119,76 +130,86 @@ interface ContainerSpec extends Pick<Command, 'path' | 'environment'> {
   readonly options: readonly Option[]
 }
 
-function toContainer(spec: ContainerSpec, toHost: (text: string) => string): EtcdContainer {
-  const { path, image, words, environment } = spec
+/** @param mapsToHost False if the options do not say where the host has the container's paths. */
+function toContainer(spec: ContainerSpec, files: Files, mapsToHost: boolean): EtcdContainer {
+  const { path, image, words, environment, options } = spec
   const [, imageTag = 'latest'] = image
   const flags = words[0]?.startsWith('-') === false ? words.slice(1) : words
+  const toHost = mapsToHost ? createHostMapper(options) : (text: string) => text
   const command: Command = {
     path,
     program: imageTag.startsWith('2.') ? 'etcd2' : 'etcd',
     args: flags.map(toHost),
     environment: new Map([...environment].map(([name, value]) => [name, toHost(value)])),
   }
-  return { command, imageTag, skipped: listSkipped(spec) }
+  const configFile = files.get(readSetting('config-file', command.args, command.environment) ?? '')
+  const setting = (flag: string) => readEffectiveSetting(flag, flags, environment, configFile)
+  const dataDir = setting('data-dir') ?? ''
+  const isKept = findVolume(listVolumes(options), dataDir)?.isPersistent === true
+  // The ports in a configuration file are not rewritten.
+  const ports = listPublishedPorts(options).filter(
+    ({ inside, host, isLoopback }) => !isLoopback && (configFile === undefined || inside === host),
+  )
+  const skipped = [
+    ...listSkippedOptions(spec),
+    ...(isReachable(options, ports, setting) ? [] : [OWN_NETWORK]),
+    ...(isKept ? [] : [OWN_DATA_DIRECTORY]),
+  ]
+  return { command, imageTag, hostDataDir: isKept ? toHost(dataDir) : undefined, skipped }
 }
 
-/** The options that are simulated, that `listSkipped` examines, or that etcd does not notice. */
+/** Reads a setting from etcd's configuration file if it has one, since that replaces all flags and variables. */
+export function readEffectiveSetting(
+  flag: string,
+  args: readonly string[],
+  environment: ReadonlyMap<string, string>,
+  configFile: string | undefined,
+): string | undefined {
+  if (configFile === undefined) return readSetting(flag, args, environment)
+  const { document } = parseYaml(createSourceText('', configFile))
+  const value: unknown = Object(toPlainValue(document))[flag]
+  return typeof value === 'string' ? value : undefined
+}
+
+/** The options that are simulated, that `toContainer` examines, or that etcd does not notice. */
 const KNOWN_OPTION =
-  /^(-[it]+|-[epuv]|--(name|rm|interactive|tty|init|privileged|user|label|pull|ulimit|log-\w+|(set-)?env(-file)?|net(work)?|publish|volume|mount|entrypoint|exec|uuid-file-save|insecure-options|trust-keys-from-https))$/
+  /^(-[eilptuv]|--(name|rm|replace|interactive|tty|init|privileged|user|label|pull|ulimit|log-\w+|(set-)?env(-file)?|net(work)?|publish|volume|mount|entrypoint|exec|uuid-file-save|insecure-options|trust-keys-from-https))$/
 
-function listSkipped({ words, environment, options }: ContainerSpec): EtcdContainer['skipped'] {
-  const values = (...names: string[]) =>
-    options.flatMap(([name, value]) => (names.includes(name) ? value : []))
-  const setting = (flag: string) => readSetting(flag, words, environment)
-  const skipped = options.flatMap(([name]): [string, string][] =>
-    KNOWN_OPTION.test(name) ? [] : [[`option ${name}`, 'remove it']],
-  )
-  const [program = 'etcd'] = [...values('--entrypoint', '--exec'), ...words]
-  if (!/^-|(^|\/)etcd$/.test(program)) skipped.push([`command ${program}`, 'run etcd directly'])
-
-  const ports = values('-p', '--publish').flatMap(
-    (value) => /^(?!127\.).*\d:(\d+)(\/tcp)?$/.exec(value)?.[1] ?? [],
-  )
-  const urls = [setting('listen-client-urls') ?? 'localhost', setting('listen-peer-urls')].flatMap(
-    (list) => list?.split(',') ?? [],
-  )
-  const [network] = values('--net', '--network')
-  const isMapped =
-    network !== 'none' &&
-    urls.every((url) => ports.some((port) => url.endsWith(`//0.0.0.0:${port}`)))
-  if (network !== 'host' && !isMapped)
-    skipped.push(['own network', 'use --net=host, or listen on 0.0.0.0 and map each port with -p'])
-
-  const volumes = [
-    ...values('-v', '--volume').map((value) => /^[^:]+:([^:]+)(?!.*\bro\b)(:|$)/.exec(value)),
-    ...values('--mount').map((value) =>
-      /^(?!.*(?:tmpfs|readonly)).*(?:target|dst|destination)=([^,]+)/.exec(value),
-    ),
-  ].flatMap((match) => match?.[1] ?? [])
-  if (!volumes.some((volume) => isWithin(setting('data-dir') ?? '', volume)))
-    skipped.push(['own data directory', 'set --data-dir to a path on a writable volume'])
-  return skipped
+const OWN_NETWORK: Omission = {
+  item: '--network',
+  what: 'own network',
+  fix: 'Use --network=host, or listen on 0.0.0.0 and map each port with -p',
+}
+const OWN_DATA_DIRECTORY: Omission = {
+  item: '--volume',
+  what: 'own data directory',
+  fix: 'Set --data-dir to a path on a writable volume',
 }
 
-export const isWithin = (path: string, directory: string): boolean =>
-  `${path}/`.startsWith(directory.replace(/\/*$/, '/'))
+function listSkippedOptions({ words, options }: ContainerSpec): readonly Omission[] {
+  const skipped = options
+    .filter(([name]) => !KNOWN_OPTION.test(name))
+    .map(([name]) => ({ item: name, what: `option ${name}`, fix: 'Remove it' }))
+  const [program = 'etcd'] = [...valuesOf(options, '--entrypoint', '--exec'), ...words]
+  if (/^-|(^|\/)etcd$/.test(program)) return skipped
+  return [...skipped, { item: program, what: `command ${program}`, fix: 'Run etcd directly' }]
+}
 
-type Option = readonly [name: string, value: string]
+/** A port on which etcd listens at every address. */
+const WILDCARD_PORT = /(0\.0\.0\.0|\[::\]):(\d+)/g
 
-function parseOptions(args: readonly string[]): {
-  readonly options: readonly Option[]
-  readonly rest: readonly string[]
-} {
-  const options: Option[] = []
-  let index = 0
-  // Each iteration consumes one option.
-  for (let option = args[index]; option?.startsWith('-') === true; option = args[index]) {
-    if (option === '--') break
-    const [, word = option, inside] = /^(--[^=]+)=(.*)$/s.exec(option) ?? []
-    options.push([word, inside ?? args[index + 1] ?? ''])
-    index += inside !== undefined || BOOLEAN_FLAGS.test(word) ? 1 : 2
-  }
-  return { options, rest: args.slice(index) }
+/** Returns true if other machines can connect to each URL at which the container's etcd listens. */
+function isReachable(
+  options: readonly Option[],
+  ports: readonly PublishedPort[],
+  setting: (flag: string) => string | undefined,
+): boolean {
+  const [network] = valuesOf(options, '--net', '--network')
+  if (network === 'host' || network === 'none') return network === 'host'
+  return [setting('listen-client-urls') ?? 'localhost', setting('listen-peer-urls')]
+    .flatMap((list) => list?.split(',') ?? [])
+    .map((url) => [...url.matchAll(WILDCARD_PORT)][0]?.[2])
+    .every((port) => ports.some(({ inside }) => inside === Number(port)))
 }
 
 function addVariable(environment: Map<string, string>, text: string): void {
@@ -200,25 +221,19 @@ function addFile(environment: Map<string, string>, content = ''): void {
   for (const [name, value] of parseEnvironmentFile(content)) environment.set(name, value)
 }
 
-/** Returns a function that rewrites container paths and ports to their host-side values. */
+/** Returns a function that rewrites the container's paths and ports in an argument to those of the host. */
 function createHostMapper(options: readonly Option[]): (text: string) => string {
-  const volumes = options.flatMap(([option, value]) => {
-    const [host = '', inside = ''] = value.split(':')
-    return (option === '-v' || option === '--volume') && inside.startsWith('/')
-      ? [[inside, host]]
-      : []
-  })
-  const ports = options.flatMap(([option, value]) => {
-    const [inside = '', host = ''] = value.split(':').reverse()
-    return (option === '-p' || option === '--publish') && host !== '' ? [[inside, host]] : []
-  })
+  const volumes = listVolumes(options)
+  // Docker ignores -p in the host's network.
+  const sharesNetwork = valuesOf(options, '--net', '--network').includes('host')
+  const ports = sharesNetwork ? [] : listPublishedPorts(options)
   return (text) => {
-    const volume = volumes.find(([inside = '']) => text.endsWith(`=${inside}`) || text === inside)
-    if (volume !== undefined) return text.replace(volume[0] ?? '', volume[1] ?? '')
+    const [, flag = '', path] = /^(-[^=]+=)?(\/.*)$/s.exec(text) ?? []
+    if (path !== undefined) return flag + (toHostPath(volumes, path) ?? path)
     // Rewrite only listen addresses. Advertised addresses already use the host's ports.
-    return text.replace(/0\.0\.0\.0:(\d+)/g, (all, port) => {
-      const host = ports.find(([inside]) => inside === port)?.[1]
-      return host === undefined ? all : `0.0.0.0:${host}`
+    return text.replace(WILDCARD_PORT, (all, address, port) => {
+      const published = ports.find(({ inside }) => inside === Number(port))
+      return published === undefined ? all : `${address}:${published.host}`
     })
   }
 }

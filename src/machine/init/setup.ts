@@ -63,7 +63,7 @@ export const withOptionalFiles = (unit: UnitDefinition): UnitDefinition => ({
   environmentFiles: unit.environmentFiles.map((path) => path.replace(/^-?/, '-')),
 })
 
-const listMainCommands = (unit: UnitDefinition, files: Files): readonly Command[] =>
+export const listMainCommands = (unit: UnitDefinition, files: Files): readonly Command[] =>
   unit.commands.flatMap((line) => expandCommand(line, withOptionalFiles(unit), files) ?? [])
 
 export const listUnitEtcds = (unit: UnitDefinition, files: Files): readonly EtcdCommand[] =>

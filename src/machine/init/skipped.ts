@@ -1,29 +1,47 @@
 // Finds what user-data asks for, could affect etcd, and is not simulated. In etcd's unit and its
 // dependencies, that is everything which is not listed here as simulated or harmless.
+//
+// Each finding names the item of `allow-skipped` that accepts it. A helper unit is one item. A unit
+// that starts etcd is none, because that would hide every later edit: each of its parts is an item.
 
-import { readSetting } from '../../base/text/flag-variable.ts'
 import type { ConfigFilesWritten } from '../cloudinit/event.ts'
 import {
   decompressUserData,
-  findCloudInitKey,
   findUnsupportedFormat,
+  listCloudInitKeys,
 } from '../cloudinit/user-data.ts'
-import { METADATA_FILES } from '../systemd/afterburn.ts'
 import { type Command, expandCommand, parseCommands } from '../systemd/commands.ts'
 import { SHIPPED_UNITS } from '../systemd/shipped-units.ts'
 import { listConfiguredUnits, listUnitFiles, type UnitDefinition } from '../systemd/unit.ts'
 import { type Assignment, parseUnitFile } from '../systemd/unit-file.ts'
-import { isWithin, unwrapEtcdContainer } from './container.ts'
+import { unwrapEtcdContainer } from './container.ts'
 import { toEtcdCommand } from './etcd-command.ts'
-import { listUnitEtcds, loadUnits, SPECIFIERS, withOptionalFiles } from './setup.ts'
+import {
+  ACTS_ON_CLUSTER,
+  FIREWALL_UNIT,
+  isStockFile,
+  listDataDirs,
+  matchInterference,
+  removesFilesOf,
+  STARTS_ETCD,
+  withScripts,
+} from './interference.ts'
+import type { Omission } from './omission.ts'
+import { findVolatileParent, isWithin, listPaths } from './paths.ts'
+import {
+  listMainCommands,
+  listUnitEtcds,
+  loadUnits,
+  SPECIFIERS,
+  withOptionalFiles,
+} from './setup.ts'
 
 type Files = ReadonlyMap<string, string>
 type Units = readonly UnitDefinition[]
 
-interface Skipped {
+interface Skipped extends Omission {
   /** 1-based line of the user-data; 0 if unknown, as in an encoded file. */
   readonly line: number
-  readonly message: string
 }
 
 /** The directives that are simulated, or that concern only logs, resources and privileges. */
@@ -40,10 +58,10 @@ const CONTAINER_UPKEEP =
   /^(docker|podman|rkt)( container| image)?( -\S+)* (pull|fetch|stop|kill|rm|gc)( |$)/
 const SYSTEM_PROGRAM = /^((\/usr)?\/s?bin\/)?[^/]+$/
 
-const REMOVE = 'remove it, and put what it does into the user-data or a step'
-
-const describe = (subject: string, fix: string): string =>
-  `${subject} is not simulated. For "strict" to pass, ${fix}.`
+const REMOVE = 'Remove it'
+const FOR_HELPER = 'Supply the files that it writes, or steps that do the same, in its place'
+const FOR_LAUNCHER =
+  'If it starts etcd, write a service in its place whose ExecStart= is etcd itself, or `podman run` or `docker run` of an etcd image'
 
 /** Examines a machine that has just applied user-data. */
 export function findSkipped(machine: ConfigFilesWritten): readonly Skipped[] {
@@ -51,51 +69,94 @@ export function findSkipped(machine: ConfigFilesWritten): readonly Skipped[] {
   const { text } = decompressUserData(machine.userData)
   const format = findUnsupportedFormat(text)
   if (format !== undefined) {
-    const fix = 'start etcd from a unit in a CoreOS cloud-config, Butane or Ignition'
-    return [{ line: format.line, message: describe(format.name, fix) }]
+    const fix = 'Start etcd from a unit in a CoreOS cloud-config, Butane or Ignition'
+    return [{ item: format.key, what: format.name, fix, line: format.line }]
   }
-  const started = loadUnits([...machine.started, 'multi-user.target'], files)
+  const started = loadStartedUnits(machine)
   const units = loadUnits(
     [...started.map(({ name }) => name), ...listConfiguredUnits(files)],
     files,
   )
   const runsEtcd = (unit: UnitDefinition) => listUnitEtcds(unit, files).length > 0
   const etcdUnits = units.filter(runsEtcd)
-  const hasEtcd = started.some(runsEtcd)
+  const hasEtcd = loadUnits([...machine.started, 'multi-user.target'], files).some(runsEtcd)
   // Any unit may be the one that writes a required file.
   const lacksFile = etcdUnits
     .flatMap(({ environmentFiles }) => environmentFiles)
     .some((path) => !path.startsWith('-') && !files.has(path) && !isStockFile(path))
   const related = listDependencies([...etcdUnits, ...(lacksFile ? started : [])], units, files)
-  const concernsEtcd = hasEtcd
-    ? matchInterference(etcdUnits, files)
-    : (one: string) => /etcd/i.test(one)
   const others = units.filter(({ name }) => related.every((unit) => unit.name !== name))
-  const ofUnits = [...related, ...others].flatMap((unit) =>
-    listAssignments(unit, files).flatMap((assignment) => {
+  const interferes = matchInterference(etcdUnits, files)
+  const concernsEtcd = (command: Command, { name }: UnitDefinition): boolean => {
+    const script = withScripts(command, files)
+    if (ACTS_ON_CLUSTER.test(script) && started.some((unit) => unit.name === name)) return true
+    return hasEtcd ? interferes(command) : /etcd/i.test(`${name} ${script}`)
+  }
+  const ofUnits = [...related, ...others].flatMap((unit) => {
+    const isRelated = related.includes(unit)
+    const isLauncher = runsEtcd(unit) || mayStartEtcd(unit, files, hasEtcd)
+    return listAssignments(unit, files).flatMap((assignment) => {
       const commands = listCommands(assignment, unit, files)
-      const matters =
-        related.includes(unit) ||
-        commands.some((one) => concernsEtcd(`${unit.name} ${withScripts(one, files)}`))
-      const allowsUpkeep = related.includes(unit) || !hasEtcd
-      const messages = matters ? examine(assignment, commands, unit, files, allowsUpkeep) : []
-      return messages.map((message) => ({ line: locate(text, unit, assignment), message }))
-    }),
-  )
-  const ofFiles = examineFiles(machine, related, hasEtcd).map(([path, fix]) => {
-    const name = path.slice(path.lastIndexOf('/') + 1)
+      if (!isRelated && !commands.some((one) => concernsEtcd(one, unit))) return []
+      return examine(assignment, commands, unit, files, isRelated || !hasEtcd).map((one) => ({
+        ...one,
+        ...(!isLauncher && { item: unit.name, fix: commands.length > 0 ? FOR_HELPER : REMOVE }),
+        line: locate(text, unit, assignment),
+      }))
+    })
+  })
+  const ofFirewall = machine.started
+    .filter((name) => FIREWALL_UNIT.test(name) && units.every((unit) => unit.name !== name))
+    .map((name) => ({ item: name, what: name, fix: 'Use `network.firewall` in its place' }))
+  const ofFiles = [...examineFiles(machine, related, hasEtcd), ...ofFirewall].map((one) => {
+    const name = one.item.slice(one.item.lastIndexOf('/') + 1)
     const line = text
       .split('\n')
-      .findIndex((one) => /(path|name|source)"?:/.test(one) && one.includes(name))
-    return { line: line + 1, message: describe(path, fix) }
+      .findIndex((entry) => /(path|name|source)"?:/.test(entry) && entry.includes(name))
+    return { ...one, line: line + 1 }
   })
-  const key = /etcd/i.test(text) ? findCloudInitKey(text) : undefined
-  const ofKey = key ? [{ line: key.line, message: describe(key.name, REMOVE) }] : []
-  return [...ofKey, ...ofUnits, ...ofFiles]
+  const ofDataDirs = listDataDirs(etcdUnits, files).flatMap((directory) => {
+    const line = text.split('\n').findIndex((entry) => listPaths(entry).includes(directory)) + 1
+    return examineDataDir(directory).map((one) => ({ ...one, line }))
+  })
+  const ofKeys = (/etcd/i.test(text) ? listCloudInitKeys(text) : []).map(({ key, name, line }) => ({
+    item: key,
+    what: name,
+    fix: FOR_HELPER,
+    line,
+  }))
+  return [...ofKeys, ...ofUnits, ...ofFiles, ...ofDataDirs]
 }
 
-const isStockFile = (path: string): boolean =>
-  ['/etc/environment', ...METADATA_FILES].includes(path)
+/** A simulated disk keeps every directory, so a real machine may lose data that a simulated one has. */
+export function examineDataDir(directory: string): readonly Omission[] {
+  const parent = findVolatileParent(directory)
+  if (parent === undefined) return []
+  const what = `A reboot empties ${parent}, and so loses the data directory ${directory}. That`
+  return [{ item: directory, what, fix: 'Keep the data on a disk, such as in /var/lib/etcd' }]
+}
+
+/** Returns the unit that a timer or a path unit starts, given its file. */
+function findTriggeredUnit(path: string, content: string): string | undefined {
+  if (!/\.(timer|path)$/.test(path) || content === '') return undefined
+  const name = path.slice(path.lastIndexOf('/') + 1)
+  return /^\s*Unit=(\S+)/m.exec(content)?.[1] ?? name.replace(/\w+$/, 'service')
+}
+
+/** Returns the units that a real machine starts at boot, or later through a timer or a path unit. */
+function loadStartedUnits({ started, files }: ConfigFilesWritten): Units {
+  const triggered = [...files].flatMap(([path, content]) =>
+    started.some((name) => path.endsWith(`/${name}`))
+      ? (findTriggeredUnit(path, content) ?? [])
+      : [],
+  )
+  return loadUnits([...started, ...triggered, 'multi-user.target'], files)
+}
+
+/** Returns true if a unit names etcd's program or image, or is a daemon on a machine without a known etcd. */
+const mayStartEtcd = (unit: UnitDefinition, files: Files, hasEtcd: boolean): boolean =>
+  (!hasEtcd && unit.type !== 'oneshot') ||
+  listMainCommands(unit, files).some((command) => STARTS_ETCD.test(withScripts(command, files)))
 
 /** Returns `roots` and all that they pull in or wait for, whichever side declares it. */
 function listDependencies(roots: Units, units: Units, files: Files): Units {
@@ -110,36 +171,6 @@ function listDependencies(roots: Units, units: Units, files: Files): Units {
   }
   return [...found.values()]
 }
-
-const listSettings = (flag: string, units: Units, files: Files): readonly string[] =>
-  units
-    .flatMap((unit) => listUnitEtcds(unit, files))
-    .flatMap(({ args, env }) => readSetting(flag, args, env) || [])
-
-/** Matches a command that starts or kills etcd, controls its unit or names one of its files. */
-function matchInterference(etcdUnits: Units, files: Files): (command: string) => boolean {
-  const words = etcdUnits.flatMap(({ commands }) => commands.flatMap((one) => one.words)).join(' ')
-  const paths = etcdUnits
-    .flatMap(({ name, environmentFiles }) => [`/${name}`, ...environmentFiles])
-    .map((path) => path.replace(/^-/, ''))
-    .filter((path) => !isStockFile(path))
-    .concat(['data-dir', 'config-file'].flatMap((flag) => listSettings(flag, etcdUnits, files)))
-    .concat(words.match(/(?<=env-file[= ])\S+/g) ?? [])
-    .map((path) => path.replace(/(?<=.)\/+$/, ''))
-  const unitNames = etcdUnits.flatMap(({ name }) => [name, name.replace('.service', '')])
-  const containers = words.match(/(?<=--name[= ])\S+/g) ?? []
-  return (command) =>
-    /(bin\/|exec |kill\w* (-\S+ )*)etcd2?(?![\w./-])/.test(command) ||
-    paths.some((path) => command.includes(path)) ||
-    hasCall(command, /systemctl .*(start|stop|kill|mask|able) .*/g, unitNames) ||
-    hasCall(command, /(docker|podman)( container)? (restart|stop|kill|rm|pause) .*/g, containers)
-}
-
-/** Returns true if a match of `call` has one of the names as a whole word. */
-const hasCall = (command: string, call: RegExp, names: readonly string[]): boolean =>
-  (command.match(call) ?? [])
-    .flatMap((text) => text.split(/[^\w@.-]+/))
-    .some((word) => names.includes(word))
 
 /** Returns the assignments that user-data has written, and that no empty one has reset. */
 function listAssignments({ name, loadError }: UnitDefinition, files: Files): readonly Assignment[] {
@@ -158,45 +189,35 @@ function listCommands(
   return lines.flatMap((line) => expandCommand(line, withOptionalFiles(unit), files) ?? [])
 }
 
-/** Returns the text of a command and, transitively, of the files that it names, without comments. */
-function withScripts({ path, args }: Command, files: Files): string {
-  const texts = new Set([[path, ...args].join(' ')])
-  for (const text of texts) {
-    for (const [file, content] of files) {
-      const name = content.startsWith('#!') ? file.slice(file.lastIndexOf('/') + 1) : file
-      if (text.includes(name)) texts.add(content.replace(/^[ \t]*#.*/gm, ''))
-    }
-  }
-  return [...texts].join('\n')
-}
-
-/** Returns a message for each part of an assignment that is skipped. */
+/** Returns each part of an assignment that is skipped, with the item and the fix for a unit that starts etcd. */
 function examine(
   { key, value }: Assignment,
   commands: readonly Command[],
   unit: UnitDefinition,
   files: Files,
   allowsUpkeep: boolean,
-): readonly string[] {
+): readonly Omission[] {
   const isHarmless =
     HARMLESS_DIRECTIVES.some((pattern) => pattern.test(key)) ||
     (key === 'ConditionKernelCommandLine' && value.includes('flatcar.oem.id=')) ||
     (/^(Condition|Assert)(PathExists|FileNotEmpty)$/.test(key) && Boolean(files.get(value)))
   if (isHarmless) return []
-  if (commands.length === 0) return [describe(`${key}= in ${unit.name}`, 'remove it')]
+  if (commands.length === 0) return [{ item: key, what: `${key}= in ${unit.name}`, fix: REMOVE }]
   const isRun = key === 'ExecStart' || key === 'ExecStartPre'
   return commands.flatMap((command) => {
     const { path, program, args } = command
-    const subject = `${key}=${path} in ${unit.name}`
-    const fix = key === 'ExecStart' ? `run etcd directly, or ${REMOVE}` : REMOVE
+    const item = `${key}=${path}`
+    const what = `${item} in ${unit.name}`
+    const fix = key === 'ExecStart' ? FOR_LAUNCHER : FOR_HELPER
     if (files.has(path) || files.has(`/usr/local/bin/${path}`))
-      return describe(`The script ${subject}`, fix)
+      return { item, what: `The script ${what}`, fix }
     const lenient = withOptionalFiles(unit)
     const container = unwrapEtcdContainer(command, lenient, files)
     if (key === 'ExecStart' && toEtcdCommand(command, lenient, files) !== undefined)
-      return (container?.skipped ?? []).map(([what, how]) =>
-        describe(`The container's ${what} in ${unit.name}`, how),
-      )
+      return (container?.skipped ?? []).map((one) => ({
+        ...one,
+        what: `The container's ${one.what} in ${unit.name}`,
+      }))
     // The main command follows this container, and is examined in its place.
     const isFollowed =
       isRun &&
@@ -210,7 +231,7 @@ function examine(
       HARMLESS_COMMAND.test(text) ||
       (allowsUpkeep && CONTAINER_UPKEEP.test(text)) ||
       (isRun && program === 'false')
-    return isFollowed || (isKnown && SYSTEM_PROGRAM.test(path)) ? [] : describe(subject, fix)
+    return isFollowed || (isKnown && SYSTEM_PROGRAM.test(path)) ? [] : { item, what, fix }
   })
 }
 
@@ -219,36 +240,44 @@ function examineFiles(
   { files, omitted, configs }: ConfigFilesWritten,
   related: Units,
   hasEtcd: boolean,
-): readonly (readonly [path: string, fix: string])[] {
-  const values = related
+): readonly Omission[] {
+  const named = related
     .flatMap((unit) => listAssignments(unit, files))
-    .map(({ key, value }) =>
-      // A downloaded program is judged as a command.
-      key.startsWith('Exec') ? value.replace(/^\S+/, '') : value,
-    )
-  const isRelated = (path: string) => related.some(({ name }) => path.includes(`/${name}`))
+    // A downloaded program is judged as a command.
+    .map(({ key, value }) => (key.startsWith('Exec') ? value.replace(/^\S+/, '') : value))
+    .flatMap((value) => [...listPaths(value), ...value.split(' ').map(toUnitPath)])
+  const isRelated = (name: string) => related.some((unit) => unit.name === name)
   const needed = omitted.filter(
     (path) =>
       (!hasEtcd && /etcd|\.(sh|service)$/.test(path)) ||
-      isRelated(path) ||
-      values.some((value) => value.includes(path.replace('/etc/systemd/system/', ''))),
+      path.split('/').some((name) => isRelated(name.replace(/\.(d|wants|requires)$/, ''))) ||
+      named.some((one) => isWithin(one, path)),
   )
-  const dataDirs = listSettings('data-dir', related, files)
-  const idle = [...files].filter(([path, content]) => {
-    const target = /^\s*(?:Where|Unit)=(\S+)/m.exec(content)?.[1]
-    if (path.endsWith('.mount')) return target && dataDirs.some((one) => isWithin(one, target))
-    if (/\.(timer|path)$/.test(path) && content !== '')
-      return isRelated(`/${target ?? path.replace(/\w+$/, 'service')}`)
+  const dataDirs = listDataDirs(related, files)
+  const findFix = (path: string, content: string): string | undefined => {
+    if (path.endsWith('.mount')) {
+      const target = /^\s*Where=(\S+)/m.exec(content)?.[1]
+      return target && dataDirs.some((one) => isWithin(one, target)) ? REMOVE : undefined
+    }
+    if (/\/tmpfiles\.d\/[^/]+\.conf$/.test(path))
+      return removesFilesOf(content, dataDirs)
+        ? 'Remove its rule for the data directory'
+        : undefined
+    if (isRelated(findTriggeredUnit(path, content) ?? '')) return FOR_HELPER
     // A Kubernetes manifest, a Compose file or a Quadlet.
-    return !hasEtcd && /\bimage"?[=:].*etcd/i.test(content)
-  })
+    return !hasEtcd && /\bimage"?[=:].*etcd/i.test(content) ? FOR_LAUNCHER : undefined
+  }
+  const inline = 'Write it inline, without a remote source, a link or "append"'
   return [
-    ...[...configs, ...needed].map(
-      (path) => [path, 'write it inline, without a remote source, a link or "append"'] as const,
-    ),
-    ...idle.map(([path]) => [path, REMOVE] as const),
+    ...[...configs, ...needed].map((path) => ({ item: path, what: path, fix: inline })),
+    ...[...files].flatMap(([path, content]) => {
+      const fix = findFix(path, content)
+      return fix === undefined ? [] : { item: path, what: path, fix }
+    }),
   ]
 }
+
+const toUnitPath = (name: string): string => `/etc/systemd/system/${name}`
 
 /** Finds an assignment in the user-data, where it may be continued or have address variables. */
 function locate(userData: string, { name }: UnitDefinition, { key, value }: Assignment): number {

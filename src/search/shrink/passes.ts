@@ -134,6 +134,7 @@ const KEPT_KEYS = [
   'expect',
   'properties',
   'allow-etcd-failure',
+  'allow-skipped',
 ]
 
 const removeSettings: Pass = function* (input) {

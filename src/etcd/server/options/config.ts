@@ -11,6 +11,7 @@ import { memoize } from '../../../base/memoize.ts'
 import { type Micros, ms, seconds } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import type { V3DiscoverySettings } from '../../discovery/v3/connection.ts'
+import type { NotSimulatedSetting } from '../../shared/event.ts'
 import { createLogLine } from '../logger.ts'
 import { profileOf, type ServerProfile } from '../profile.ts'
 import {
@@ -130,7 +131,7 @@ export type ConfigResult =
        */
       readonly ignoredFlags: readonly string[]
       /** The flags and feature gates that were set but are not simulated, such as `--cors`. */
-      readonly notSimulated: readonly string[]
+      readonly notSimulated: readonly NotSimulatedSetting[]
     }
   | { readonly kind: 'exits'; readonly code: number; readonly lines: readonly OutputLine[] }
 
@@ -269,7 +270,7 @@ function withIgnoredFlags(
     ignoredFlags: [...ALL_FLAGS.values()].filter(isIgnored).map(({ name }) => name),
     notSimulated: [
       ...findNotSimulated(given, own),
-      ...notSimulatedKeys.map((key) => `the key ${key}`),
+      ...notSimulatedKeys.map((key) => ({ name: key, what: `the key ${key}` })),
     ],
   }
 }

@@ -1,6 +1,7 @@
 // Finds the settings that could change what a client or peer sees, but that the simulator ignores.
 
 import { parseGoDuration } from '../../../base/go/duration.ts'
+import type { NotSimulatedSetting } from '../../shared/event.ts'
 import { KEYS_UNLIKE_FLAGS } from './config-keys.ts'
 import { resolveGates } from './feature-gates.ts'
 import { ALL_FLAGS, ALL_GATES, type FlagSpec, type FlagTable, gatesOf } from './flag-table.ts'
@@ -12,18 +13,21 @@ import { isSocketPath } from './urls.ts'
  * as `--cors` and `--feature-gates=CompactHashCheck=true`. The values of flags are left out,
  * because they may be secret.
  */
-export function findNotSimulated(given: Settings, flags: FlagTable): readonly string[] {
+export function findNotSimulated(
+  given: Settings,
+  flags: FlagTable,
+): readonly NotSimulatedSetting[] {
   const names = [...given].flatMap(([name, value]) => {
     const flag = flags.get(name)
     if (flag?.type.kind === 'urls' && value.split(',').some(isSocketPath))
-      return `the Unix socket in --${name}`
-    return flag?.support === 'not-simulated' && !isDefault(flag, value) ? `--${name}` : []
+      return { name: `--${name}`, what: `the Unix socket in --${name}` }
+    return flag?.support === 'not-simulated' && !isDefault(flag, value) ? { name: `--${name}` } : []
   })
   const gates = resolveGates(given.get('feature-gates') ?? '', gatesOf(flags))
     .filter(
       ([{ support, stage }, isOn]) => support === 'not-simulated' && isOn !== (stage === 'beta'),
     )
-    .map(([{ name }, isOn]) => `--feature-gates=${name}=${isOn}`)
+    .map(([{ name }, isOn]) => ({ name: `--feature-gates=${name}=${isOn}` }))
   return [...names, ...gates]
 }
 

@@ -61,7 +61,7 @@ export function startEtcd(rules: Etcd04Rules, system: System, options: StartOpti
 }
 
 function bootServer(config: Config, rules: Etcd04Rules, system: System): Server {
-  const { notSimulated: settings } = config
+  const settings = config.notSimulated.map((name) => ({ name }))
   if (settings.length > 0) emitTransientEvent(system, { kind: 'etcd.not-simulated', settings })
   const { server, loaded } = createServer(config, rules, system)
   const boot: BootKind = loaded.isRestart ? 'restart' : 'first'

@@ -5,10 +5,7 @@ import { minutes } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import { mentionsNotSimulated } from '../../../etcd/server/options/not-simulated.ts'
 import { NOT_SIMULATED_FLAGS } from '../../../etcd/v04/options/flag-table.ts'
-import {
-  formatNotSimulated,
-  type NotSimulatedWarning,
-} from '../../../harness/engine/not-simulated.ts'
+import type { NotSimulatedWarning } from '../../../harness/engine/not-simulated.ts'
 import { Simulation } from '../../../harness/engine/simulation.ts'
 import { IncludedFiles, readDocument } from '../../../harness/files/load-scenario.ts'
 import { scenario as buildScenario } from '../../../harness/scenario/build.ts'
@@ -158,16 +155,18 @@ function findNotSimulatedSettings(file: string, raw: string): readonly Issue[] {
       detectDocumentKind(raw) === 'scenario'
         ? parseScenario(raw, { file, read: new IncludedFiles(file).read })
         : provisionOneMachine(file, raw)
-    const { machines, steps, endsAt } = scenario
-    const launches = steps.filter(({ actions }) => mayHaveNotSimulated(JSON.stringify(actions)))
-    if (launches.length === 0 && !mayHaveNotSimulated(JSON.stringify(machines))) return []
+    const { machines, steps, endsAt, allowedSkips } = scenario
+    const settings = JSON.stringify([machines, steps.map(({ actions }) => actions)])
+    if (allowedSkips === undefined && !mayHaveNotSimulated(settings)) return []
     const lastAt = Math.max(
       ...steps.map(({ at }) => at),
       ...machines.map(({ bootAt }) => bootAt ?? 0),
     )
     const simulation = Simulation.start({ ...scenario, expect: [] })
     simulation.runUntil(Math.min(endsAt, lastAt + BOOT_TIME_US))
-    return toIssues(file, simulation.parts.notSimulated.warnings)
+    const { warnings, unusedItems } = simulation.parts.notSimulated
+    const unused = scenario.saved === undefined ? unusedItems : []
+    return [...warnings, ...unused].map((warning) => toIssue(file, warning))
   } catch (thrown) {
     // The linter has already reported why the file is invalid.
     if (thrown instanceof SimError) return []
@@ -204,18 +203,19 @@ function provisionOneMachine(userDataFile: string, userData: string): Scenario {
 /** Matches the flags of etcd 0.4 that are not simulated, also as variables and keys. */
 const NOT_SIMULATED_ON_04 = new RegExp(NOT_SIMULATED_FLAGS.join('|').replaceAll('-', '[-_]'), 'i')
 
-/** User-data always may, because its files can be encoded. */
+/** User-data always may, because its files can be encoded. So may a data directory. */
 const mayHaveNotSimulated = (text: string): boolean =>
-  text.includes('"userData":"') || mentionsNotSimulated(text) || NOT_SIMULATED_ON_04.test(text)
+  /"userData":"|data[-_]dir/i.test(text) ||
+  mentionsNotSimulated(text) ||
+  NOT_SIMULATED_ON_04.test(text)
 
-const toIssues = (file: string, warnings: readonly NotSimulatedWarning[]): readonly Issue[] =>
-  warnings.map((warning) => ({
-    severity: 'warning',
-    code: 'NOT_SIMULATED',
-    ...(warning.source?.file !== file && { file }),
-    message: formatNotSimulated(warning),
-    hint: 'Test this on real machines.',
-  }))
+const toIssue = (file: string, warning: NotSimulatedWarning): Issue => ({
+  severity: 'warning',
+  code: warning.kind === 'not-simulated' ? 'NOT_SIMULATED' : 'SCENARIO_UNUSED_ALLOW_SKIPPED',
+  ...(warning.file !== file && { file }),
+  ...warning.location,
+  message: warning.message,
+})
 
 const formatCount = (number: number, noun: string): string =>
   `${number === 0 ? 'no' : number} ${noun}${number === 1 ? '' : 's'}`

@@ -178,6 +178,12 @@ export function resolveScenario(
     expectedFailure:
       shape['expected-failure'] === undefined ? null : [shape['expected-failure']].flat(),
     ...(shape['allow-etcd-failure'] === true ? { allowsEtcdFailure: true } : {}),
+    ...(shape['allow-skipped'] && {
+      allowedSkips: shape['allow-skipped'].map((item, index) => ({
+        item,
+        location: context.locate(['allow-skipped', index]),
+      })),
+    }),
     ...(shape.strict === true ? { isStrict: true } : {}),
     startUs: resolveStartTime(context, shape.start ?? DEFAULT_START),
     network: resolveNetwork(context, shape.network, cluster),

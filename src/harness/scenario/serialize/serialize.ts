@@ -99,6 +99,9 @@ function toScenarioInput(scenario: Scenario, companionFiles: CompanionFiles): Sc
     ...(scenario.needs && { needs: scenario.needs }),
     ...(scenario.isStrict === true ? { strict: true } : {}),
     ...(scenario.allowsEtcdFailure === true ? { 'allow-etcd-failure': true } : {}),
+    ...(scenario.allowedSkips && {
+      'allow-skipped': scenario.allowedSkips.map(({ item }) => item),
+    }),
     ...(scenario.expectedFailure === null
       ? {}
       : { 'expected-failure': [...scenario.expectedFailure] }),

@@ -127,7 +127,11 @@ test.each<[EtcdVersion, string, readonly string[]]>([
   ['3.7', '--feature-gates=AllBeta=false', ['--feature-gates=FastLeaseKeepAlive=false']],
   ['3.7', `--listen-metrics-urls=${SOCKET}`, ['the Unix socket in --listen-metrics-urls']],
 ])('%s reports what is not simulated in %s', (version, input, notSimulated) => {
-  expect(parse(version, input)).toMatchObject({ notSimulated })
+  const result = parse(version, input)
+
+  expect(
+    result.kind === 'config' && result.notSimulated.map(({ name, what = name }) => what),
+  ).toEqual(notSimulated)
   if (notSimulated.length > 0) expect(mentionsNotSimulated(input)).toBe(true)
 })
 

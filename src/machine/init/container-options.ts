@@ -1,0 +1,119 @@
+// Reads the options of `docker run`, `podman run` and `rkt run`.
+// Source: docs.docker.com, reference/cli/docker/container/run and engine/storage.
+
+import { cleanPath } from '../../base/go/path.ts'
+import { isWithin } from './paths.ts'
+
+export type Option = readonly [name: string, value: string]
+
+const LONG_SWITCH =
+  /^--(detach|interactive|tty|rm|privileged|publish-all|init|read-only|replace|inherit-env|no-overlay|trust-keys-from-https)$/
+/** Short switches, then perhaps one short option with its value attached: `-it`, `-dp`, `-p80:80`. */
+const SHORT_OPTIONS = /^-([ditP]*)(?:(\w)=?(.*))?$/s
+
+/** Splits the words after `run` into options, and the image with its arguments. */
+export function parseOptions(args: readonly string[]): {
+  readonly options: readonly Option[]
+  readonly rest: readonly string[]
+} {
+  const options: Option[] = []
+  const rest = [...args]
+  while (rest[0]?.startsWith('-') === true && rest[0] !== '--') {
+    const word = rest.shift() ?? ''
+    const short = SHORT_OPTIONS.exec(word)
+    if (short === null) {
+      const [, name = word, value] = /^(--[^=]+)=(.*)$/s.exec(word) ?? []
+      options.push([name, value ?? (LONG_SWITCH.test(name) ? '' : (rest.shift() ?? ''))])
+      continue
+    }
+    const [, switches = '', letter, value] = short
+    for (const one of switches) options.push([`-${one}`, ''])
+    if (letter !== undefined) options.push([`-${letter}`, value || (rest.shift() ?? '')])
+  }
+  return { options, rest }
+}
+
+export const valuesOf = (options: readonly Option[], ...names: string[]): readonly string[] =>
+  options.flatMap(([name, value]) => (names.includes(name) ? value : []))
+
+/** Reads `key=value,key=value`. A key without a value is "true". */
+const parseFields = (text: string): ReadonlyMap<string, string> =>
+  new Map(
+    text.split(',').map((field) => {
+      const [key = '', value = 'true'] = field.split('=')
+      return [key, value]
+    }),
+  )
+
+export interface PublishedPort {
+  readonly inside: number
+  readonly host: number
+  /** True if only the host itself can connect. */
+  readonly isLoopback: boolean
+}
+
+/** `[[IP:]HOST_PORT:]PORT[/PROTOCOL]`, where a port may be a range and an IPv6 address is in brackets. */
+const PUBLISH = /^(?:(\[.*\]|[^:]*):)?(\d+)(?:-(\d+))?:(\d+)(?:-(\d+))?(?:\/tcp)?$/i
+
+/** Returns the TCP ports that have a known port on the host, and not one that Docker chooses. */
+export function listPublishedPorts(options: readonly Option[]): readonly PublishedPort[] {
+  return valuesOf(options, '-p', '--publish').flatMap((value) => {
+    const fields = parseFields(value)
+    const short = fields.has('target')
+      ? `${fields.get('published')}:${fields.get('target')}/${fields.get('protocol') ?? 'tcp'}`
+      : value
+    const [, ip = '', host, lastHost = host, inside, lastInside = inside] =
+      PUBLISH.exec(short) ?? []
+    const length = Number(lastInside) - Number(inside) + 1
+    if (length !== Number(lastHost) - Number(host) + 1) return []
+    const isLoopback = /^(127\.|\[::1\])/.test(ip)
+    return Array.from({ length: Math.min(length, 65_536) }, (_, at) => ({
+      inside: Number(inside) + at,
+      host: Number(host) + at,
+      isLoopback,
+    }))
+  })
+}
+
+export interface Volume {
+  /** The path in the container. */
+  readonly inside: string
+  /** A path of the host, or the name of a volume. Undefined for an anonymous volume or a tmpfs. */
+  readonly source: string | undefined
+  /** True if what the container writes there outlives it. */
+  readonly isPersistent: boolean
+}
+
+export function listVolumes(options: readonly Option[]): readonly Volume[] {
+  const short = valuesOf(options, '-v', '--volume').map((value) => {
+    const [first = '', second, flags = ''] = value.split(':')
+    const isAnonymous = second?.startsWith('/') !== true
+    // Podman's flag O mounts an overlay, which is discarded with the container.
+    const isWritable = !flags.split(',').some((flag) => ['ro', 'readonly', 'O'].includes(flag))
+    return isAnonymous
+      ? { inside: first, source: undefined, isPersistent: false }
+      : { inside: second, source: first, isPersistent: isWritable }
+  })
+  const long = valuesOf(options, '--mount').map((value) => {
+    const fields = parseFields(value)
+    const field = (...keys: string[]) => keys.map((key) => fields.get(key)).find(Boolean)
+    const source = field('source', 'src', 'volume')
+    const isReadOnly = ['true', '1'].includes(field('readonly', 'ro') ?? '')
+    const inside = field('target', 'dst', 'destination') ?? ''
+    return { inside, source, isPersistent: source !== undefined && !isReadOnly }
+  })
+  return [...short, ...long].filter(({ inside }) => inside.startsWith('/'))
+}
+
+/** Returns the innermost volume that holds a path of the container. */
+export const findVolume = (volumes: readonly Volume[], path: string): Volume | undefined =>
+  volumes
+    .filter(({ inside }) => isWithin(path, inside))
+    .sort((a, b) => cleanPath(b.inside).length - cleanPath(a.inside).length)[0]
+
+/** Returns where the host has a path of the container, or undefined if it does not. */
+export function toHostPath(volumes: readonly Volume[], path: string): string | undefined {
+  const volume = findVolume(volumes, path)
+  if (volume?.source === undefined) return undefined
+  return cleanPath(`${volume.source}/${cleanPath(path).slice(cleanPath(volume.inside).length)}`)
+}

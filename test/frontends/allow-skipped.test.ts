@@ -1,0 +1,195 @@
+import fc from 'fast-check'
+import { describe, expect, test } from 'vitest'
+import { check, simulate } from '../../src/frontends/testing/testing.ts'
+import { serializeScenario } from '../../src/harness/scenario/serialize/serialize.ts'
+import { parseScenario, runScenario, type ScenarioInput, scenario } from '../../src/index.ts'
+import { etcdsim, writeTempFile } from './cli/run-cli.ts'
+import { cloudConfig, docker, ETCD, FETCH } from './cloud-config.ts'
+
+type Entries = Parameters<typeof cloudConfig>[0]
+
+const strictly = (entries: Entries, items: readonly string[] = []): ScenarioInput => ({
+  strict: true,
+  cluster: { size: 1, 'user-data': cloudConfig(entries) },
+  'allow-skipped': [...items],
+  duration: '6s',
+})
+
+const run = (input: ScenarioInput) => runScenario(scenario(input))
+const subjectsOf = (input: ScenarioInput) => run(input).warnings.map(({ subject }) => subject)
+
+const NEEDS_CERTS = `${ETCD}\n[Unit]\nRequires=certs.service`
+const HARDENED = { kv: `${ETCD}\nProtectSystem=full` }
+const CONTAINER = { kv: docker('--net=host -v /a:/data') }
+const QUADLET = { '/etc/containers/systemd/kv.container': '[Container]\nImage=quay.io/coreos/etcd' }
+
+describe.each<[item: string, entries: Entries, advice: string, followed: Entries]>([
+  ['certs.service', { kv: NEEDS_CERTS, certs: FETCH }, 'Supply the files', { kv: ETCD, '/a': 'a' }],
+  ['ProtectSystem', HARDENED, 'Remove it', { kv: ETCD }],
+  [
+    'ExecStartPre=/usr/bin/install',
+    { kv: `ExecStartPre=/usr/bin/install -d /a\n${ETCD}` },
+    'Supply the files',
+    { kv: ETCD },
+  ],
+  ['--restart', { kv: docker('--restart=always --net=host -v /a:/data') }, 'Remove it', CONTAINER],
+  ['--network', { kv: docker('-v /a:/data') }, 'Use --network=host', CONTAINER],
+  ['--volume', { kv: docker('--net=host') }, 'on a writable volume', CONTAINER],
+  ['/run/kv', { kv: ETCD.replace('/var/lib', '/run') }, 'Keep the data on a disk', { kv: ETCD }],
+  [
+    '/etc/tmpfiles.d/a.conf',
+    { kv: ETCD, '/etc/tmpfiles.d/a.conf': 'R /var/lib/kv\nR /a' },
+    'Remove its rule',
+    { kv: ETCD, '/etc/tmpfiles.d/a.conf': 'R /a' },
+  ],
+  ['/etc/hosts', { kv: ETCD, '/etc/hosts': 'a' }, 'remove the file', { kv: ETCD }],
+])('the warning of %s', (item, entries, advice, followed) => {
+  test('fails under strict, and prints its item and its advice', () => {
+    const { failures, warnings } = run(strictly(entries))
+
+    expect(warnings).toMatchObject([{ kind: 'not-simulated', subject: item }])
+    expect(failures[0]?.message).toContain(`add "${item}" to "allow-skipped"`)
+    expect(failures[0]?.message).toContain(advice)
+  })
+
+  test('ends with its item', () => {
+    expect(run(strictly(entries, [item])).failures).toEqual([])
+  })
+
+  test('ends when its advice is followed', () => {
+    expect(run(strictly(followed)).failures).toEqual([])
+  })
+})
+
+describe.each<[string, Entries]>([
+  ['/etc/containers/systemd/kv.container', QUADLET],
+  ['ExecStart=/opt/run', { kv: 'ExecStart=/opt/run', '/opt/run': '#!/bin/sh\nexec etcd' }],
+])('%s, which starts the only etcd,', (item, entries) => {
+  test('is not accepted, and the warning does not offer that', () => {
+    const { failures, warnings } = run({ ...strictly(entries, [item]), 'allow-etcd-failure': true })
+
+    expect(failures).not.toEqual([])
+    expect(warnings).toMatchObject([{ subject: item }])
+    expect(warnings[0]?.message).toContain('`podman run`')
+    expect(warnings[0]?.message).not.toContain('allow-skipped')
+  })
+})
+
+test('a service with `podman run` passes', () => {
+  expect(run(strictly({ kv: CONTAINER.kv.replace('docker', 'podman') })).failures).toEqual([])
+})
+
+test('each flag of etcd and each top-level key is an item', () => {
+  const userData = `${cloudConfig({ kv: `${ETCD} --cors=http://a --host-whitelist=a` })}runcmd: [a]\nbootcmd: [a]\n`
+  const input = { cluster: { size: 1, 'user-data': userData }, duration: '6s' } as const
+
+  expect(subjectsOf(input)).toEqual(['runcmd', 'bootcmd', '--cors', '--host-whitelist'])
+  expect(subjectsOf({ ...input, 'allow-skipped': ['runcmd', '--cors'] })).toEqual([
+    'bootcmd',
+    '--host-whitelist',
+  ])
+})
+
+test('a data directory that a reboot would lose warns also without user-data', () => {
+  expect(
+    subjectsOf({ cluster: { size: 1, flags: ['--data-dir=/run/etcd'] }, duration: '6s' }),
+  ).toEqual(['/run/etcd'])
+})
+
+test('an accepted unit hides no warning of another one, and no failure', () => {
+  const entries = { kv: `${NEEDS_CERTS} more.service`, certs: FETCH, more: FETCH }
+  const input = strictly(entries, ['certs.service'])
+
+  expect(subjectsOf(input)).toEqual(['more.service'])
+  expect(run({ ...input, expect: [{ at: '6s', store: { a: 'b' } }] }).failures).toMatchObject([
+    { name: 'store' },
+  ])
+})
+
+test('all parts of a helper are one warning', () => {
+  const certs = `${FETCH}\nExecStop=/usr/bin/rm /a`
+
+  expect(run(strictly({ kv: NEEDS_CERTS, certs })).warnings.map(({ message }) => message)).toEqual([
+    expect.stringMatching(
+      /curl in certs.service and ExecStop=\S+ in certs.service are not simulated/,
+    ),
+  ])
+})
+
+test('equal warnings of several files are merged', async () => {
+  const files = ['a', 'b', 'c'].map((name) =>
+    writeTempFile(`${name}.yaml`, `${cloudConfig(HARDENED)}hostname: ${name}\n`),
+  )
+  const machines = files.map(
+    (file, at) =>
+      `  - { name: m${at}, private-ipv4: 10.0.0.${at + 1}, boot-at: 0s, user-data: ${file} }\n`,
+  )
+  const text = `machines:\n${machines.join('')}duration: 6s\n`
+
+  const { out } = await etcdsim('validate', writeTempFile('s.yaml', text))
+
+  expect(out.split('ProtectSystem= in')).toHaveLength(2)
+  expect(out).toMatch(/a\.yaml:9: .* also in \S+b\.yaml and \S+c\.yaml/)
+})
+
+describe('an item that matches nothing', () => {
+  test.each([
+    ["etcd's own unit", 'kv.service'],
+    ['a part of the message', 'ProtectSystem= in kv.service'],
+    ['a prefix', 'Protect'],
+  ])('such as %s accepts nothing, and is a warning', (_, item) => {
+    expect(run(strictly(HARDENED, [item])).warnings).toMatchObject([
+      { kind: 'not-simulated', subject: 'ProtectSystem' },
+      { kind: 'unused-allow-skipped', subject: item },
+    ])
+  })
+
+  test('gets the closest item as a hint', () => {
+    expect(run(strictly(HARDENED, ['ProtectSytsem'])).warnings[1]?.message).toContain(
+      'Did you mean "ProtectSystem"?',
+    )
+  })
+
+  test.each(['run', 'validate'])('fails `%s --strict` with its line', async (command) => {
+    const file = writeTempFile('a.yaml', 'cluster: 1\nduration: 6s\nallow-skipped: [a.service]\n')
+
+    const { out, exitCode } = await etcdsim(command, '--strict', file)
+
+    expect(exitCode).not.toBe(0)
+    expect(out).toContain('a.yaml:3:17')
+  })
+
+  test('is no warning in a saved scenario, which may have been shrunk', () => {
+    const saved = { release: '1.1.0', failure: 'expectation store' }
+
+    expect(subjectsOf({ ...strictly({ kv: ETCD }, ['a.service']), saved })).toEqual([])
+  })
+
+  test('fails a strict test in TypeScript, unless an arbitrary has drawn the scenario', async () => {
+    const input = { strict: true, cluster: 1, 'allow-skipped': ['a.service'] }
+    const body = (world: { advance(time: string): Promise<unknown> }) => world.advance('1s')
+
+    await expect(simulate(input, {}, body)).rejects.toThrow('No warning has the item')
+    await check(fc.constant(input), { seed: 1, runs: 2 })
+  })
+})
+
+test.each(['[""]', '[" "]', '[1]', '[{ a: b }]', 'a.service'])(
+  'allow-skipped: %s is an error with its line',
+  async (value) => {
+    const file = writeTempFile('a.yaml', `cluster: 1\nduration: 6s\nallow-skipped: ${value}\n`)
+
+    const { err, exitCode } = await etcdsim('run', file)
+
+    expect(exitCode).toBe(2)
+    expect(err).toContain('a.yaml:3:')
+  },
+)
+
+test('a saved scenario keeps its items', () => {
+  const { yaml, files } = serializeScenario(scenario(strictly(HARDENED, ['ProtectSystem'])))
+  const saved = parseScenario(yaml, { file: 'a.yaml', read: (path) => files.get(path) ?? '' })
+
+  expect(saved.allowedSkips).toMatchObject([{ item: 'ProtectSystem' }])
+  expect(runScenario(saved).failures).toEqual([])
+})
