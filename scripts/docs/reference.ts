@@ -410,6 +410,17 @@ function flagsPage(): string {
     'Flags and feature gates of etcd',
     'A setting that is **not simulated** could change what a client or peer sees. If a flag, a variable, a configuration file or user-data gives it another value than its default, `run`, `walk`, `validate` and the library name it in a warning. Settings that concern only logs or resources are ignored without one.',
     ...SUPPORT_HEADINGS.flatMap(([support, heading]) => [`## ${heading}`, settingTable(support)]),
+    '## v3 discovery in a configuration file',
+    'In the file of `--config-file`, the settings of v3 discovery belong under `discovery-config`. etcd ignores `discovery-token` and `discovery-endpoints` at the top level.',
+    [
+      '```yaml',
+      'discovery-config:',
+      '  token: my-cluster',
+      '  client:',
+      '    endpoints: [http://10.10.10.200:2379]',
+      '```',
+    ].join('\n'),
+    '`client` also takes the timeouts, such as `dial-timeout`, in nanoseconds. `cert`, `key`, `cacert` and `insecure-transport` belong under `client.secure`.',
   )
 }
 

@@ -1,12 +1,11 @@
 import type { Issue } from '../../base/errors.ts'
 import { SimError } from '../../base/errors.ts'
-import { type EtcdVersion, hasV3Api, parseEtcdVersion } from '../../base/version.ts'
-import { describeFlagVersions, flagsOf } from '../../etcd/server/options/flag-table.ts'
+import type { EtcdVersion } from '../../base/version.ts'
 import type { Datasource } from '../../machine/cloudinit/datasource.ts'
 import { findContainerLinuxSection, isButane } from '../../machine/cloudinit/user-data.ts'
 import { lintButane } from '../../machine/lint/butane.ts'
-import type { KnownFlags } from '../../machine/lint/etcd-command.ts'
 import { lintUserData } from '../../machine/lint/lint.ts'
+import { findKnownFlags } from './known-flags.ts'
 import { parseScenarioWithWarnings } from './parse.ts'
 
 export type DocumentKind = 'user-data' | 'butane' | 'scenario'
@@ -16,6 +15,8 @@ export interface LintDocumentOptions {
   readonly read?: (file: string) => string | undefined
   /** The datasource whose addresses are substituted for variables in user-data. */
   readonly datasource?: Datasource
+  /** The version of the machine that boots with the user-data, if it is known. */
+  readonly etcdVersion?: EtcdVersion
 }
 
 /** Top-level keys that only occur in scenario files. */
@@ -49,11 +50,16 @@ export function lintDocument(
   raw: string,
   options: LintDocumentOptions = {},
 ): readonly Issue[] {
-  const { read, datasource } = options
+  const { read, datasource, etcdVersion } = options
   const kind = detectDocumentKind(raw)
-  if (kind === 'butane') return lintButane(file, raw, { flags: findKnownFlags(raw) })
+  const etcd = {
+    findFlags: findKnownFlags,
+    etcdVersion,
+    wrapperVersion: FLATCAR_ETCD_VERSION,
+  } as const
+  if (kind === 'butane') return lintButane(file, raw, etcd)
   if (kind === 'user-data') {
-    return lintUserData(file, raw, datasource === undefined ? {} : { datasource })
+    return lintUserData(file, raw, datasource === undefined ? etcd : { ...etcd, datasource })
   }
   try {
     const { warnings } = parseScenarioWithWarnings(raw, { file, read: read ?? (() => undefined) })
@@ -70,23 +76,3 @@ export function lintDocument(
 
 /** The version that Flatcar's etcd-member.service runs unless ETCD_IMAGE_TAG says otherwise. */
 export const FLATCAR_ETCD_VERSION = '3.5'
-
-/**
- * Returns the version of etcd that a Butane or Ignition config runs on Flatcar, or undefined if its
- * image tag names no simulated version.
- */
-function findFlatcarEtcdVersion(config: string): EtcdVersion | undefined {
-  const tag = /ETCD_IMAGE_TAG(?:=|%3D)"?([\w.-]*)/.exec(config)?.[1] ?? FLATCAR_ETCD_VERSION
-  const version = parseEtcdVersion(tag)
-  return version !== undefined && hasV3Api(version) ? version : undefined
-}
-
-function findKnownFlags(butane: string): KnownFlags | undefined {
-  const version = findFlatcarEtcdVersion(butane)
-  if (version === undefined) return undefined
-  return {
-    version,
-    names: [...flagsOf(version).keys()],
-    describeVersions: (name) => describeFlagVersions(name, version),
-  }
-}

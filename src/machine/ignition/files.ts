@@ -13,7 +13,7 @@ export interface IgnitionFile {
   readonly content: string
 }
 
-const UNIT_DIRECTORY = '/etc/systemd/system'
+export const UNIT_DIRECTORY = '/etc/systemd/system'
 const PRESET = '/etc/systemd/system-preset/20-ignition.preset'
 
 /**

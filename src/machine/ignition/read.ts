@@ -27,6 +27,8 @@ import { SPEC_2_VERSIONS, spec2Schema, validateSpec2 } from './spec2.ts'
 export type IgnitionParseResult =
   | {
       readonly kind: 'parsed'
+      /** One of `SCHEMA_VERSIONS`. */
+      readonly version: string
       readonly document: GoYamlDocument
       /** Keyed by Butane's field names, like the result of `translateButane`. */
       readonly config: TypedStruct
@@ -75,7 +77,11 @@ export function parseIgnition(text: string): IgnitionParseResult {
   if (document.kind === 'failed') return failed(document.problem)
   try {
     const config = decodeStruct(value, withoutButane(spec.schema), [])
-    return { kind: 'parsed', ...validate(document, spec, config) }
+    return {
+      kind: 'parsed',
+      version: String(versionOf(value)),
+      ...validate(document, spec, config),
+    }
   } catch (error) {
     if (!(error instanceof UnmarshalTypeError)) throw error
     const { path, message } = error

@@ -1,16 +1,11 @@
 import { stringField, structField, structListField, type TypedStruct } from '../cloudinit/decode.ts'
 import type { ButanePath } from '../ignition/butane-report.ts'
-import { ignitionFiles } from '../ignition/files.ts'
+import { ignitionFiles, rootPath, UNIT_DIRECTORY } from '../ignition/files.ts'
 import { loadUnit, type UnitDefinition } from '../systemd/unit.ts'
 import { parseUnitFile } from '../systemd/unit-file.ts'
-import { findIgnoredVariables, findUnknownFlags, type KnownFlags } from './etcd-command.ts'
+import { type EtcdLintOptions, lintEtcdCommands } from './etcd-command.ts'
 import { lintWarning } from './messages.ts'
 import type { UnitContent, UnitIssue } from './unit-issue.ts'
-
-export interface ButaneLintOptions {
-  /** The flags of the etcd that etcd-wrapper runs. If omitted, unknown flags are not reported. */
-  readonly flags?: KnownFlags | undefined
-}
 
 /** Dummy values: the checks do not depend on the machine. */
 const SPECIFIERS = { machineId: '0', bootId: '0', hostname: 'localhost', kernel: '0' }
@@ -18,31 +13,49 @@ const SPECIFIERS = { machineId: '0', bootId: '0', hostname: 'localhost', kernel:
 /** Finds what Butane accepts but systemd or etcd does not, such as unknown keys and flags. */
 export function lintButaneUnits(
   config: TypedStruct,
-  { flags }: ButaneLintOptions = {},
+  options: EtcdLintOptions,
 ): readonly UnitIssue[] {
   const units = structListField(structField(config, 'systemd'), 'units')
   const files = new Map(ignitionFiles(config).map(({ path, content }) => [path, content]))
-  return units.flatMap((unit, position) => {
+  const unitIssues = units.flatMap((unit, position) => {
     const name = stringField(unit, 'name')
     // Only the sections of service units are known to the parser.
     if (!name.endsWith('.service')) return []
     const path = ['systemd', 'units', position]
     const definition = loadUnit(name, files, SPECIFIERS)
-    // Any other command runs an etcd of unknown version, or none.
-    const runsWrapper = definition?.commands.some(({ program }) => program.endsWith('etcd-wrapper'))
-    const issues = unitContents(unit, path).flatMap((content) => [
-      ...lintUnitContent(content.text, content.at),
-      ...(flags !== undefined && runsWrapper
-        ? [...findUnknownFlags(content, flags), ...findIgnoredVariables(content, flags)]
-        : []),
-    ])
+    const issues = unitContents(unit, path).flatMap(({ text, at }) => lintUnitContent(text, at))
     return [...issues, ...(definition === undefined ? [] : lintMergedUnit(definition, path))]
   })
+  const sources = locateFiles(config)
+  const etcdIssues = lintEtcdCommands(files, options).flatMap(({ file, line, text }) => {
+    const path = sources.get(file)
+    return path === undefined ? [] : [{ path, line, text }]
+  })
+  return [...unitIssues, ...etcdIssues]
+}
+
+/** Returns where the config has the content of each file, by the file's path on the machine. */
+function locateFiles(config: TypedStruct): ReadonlyMap<string, ButanePath> {
+  const storage = structField(config, 'storage')
+  const sources = new Map<string, ButanePath>()
+  for (const [position, file] of structListField(storage, 'files').entries()) {
+    sources.set(rootPath(storage, file) ?? '', ['storage', 'files', position, 'contents', 'inline'])
+  }
+  for (const [position, unit] of structListField(
+    structField(config, 'systemd'),
+    'units',
+  ).entries()) {
+    for (const { file, text, at } of unitContents(unit, ['systemd', 'units', position]))
+      if (text !== '') sources.set(file, at)
+  }
+  return sources
 }
 
 function unitContents(unit: TypedStruct, path: ButanePath): readonly UnitContent[] {
-  const main = { text: stringField(unit, 'contents'), at: [...path, 'contents'] }
+  const file = `${UNIT_DIRECTORY}/${stringField(unit, 'name')}`
+  const main = { file, text: stringField(unit, 'contents'), at: [...path, 'contents'] }
   const dropIns = structListField(unit, 'dropins').map((dropIn, position) => ({
+    file: `${file}.d/${stringField(dropIn, 'name')}`,
     text: stringField(dropIn, 'contents'),
     at: [...path, 'dropins', position, 'contents'],
   }))

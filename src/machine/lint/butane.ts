@@ -1,6 +1,7 @@
 import type { Issue } from '../../base/errors.ts'
 import type { GoYamlDocument, YamlMark } from '../../base/go/yaml-node.ts'
 import { parseGoYaml } from '../../base/go/yaml-parse.ts'
+import { formatNameList } from '../../base/text/name-list.ts'
 import type { IssueText } from '../../base/text/source.ts'
 import {
   createSourceText,
@@ -30,8 +31,10 @@ import {
 } from '../ignition/butane-report.ts'
 import { BUTANE_SCHEMA, COMMON_FIELDS } from '../ignition/butane-schema.ts'
 import type { ButaneType } from '../ignition/butane-type.ts'
+import { METADATA_FILES, METADATA_UNIT } from '../systemd/afterburn.ts'
 import { reportEntryToIssue } from './butane-entries.ts'
-import { type ButaneLintOptions, lintButaneUnits } from './butane-units.ts'
+import { lintButaneUnits } from './butane-units.ts'
+import type { EtcdLintOptions } from './etcd-command.ts'
 import { sortAndDedupeIssues } from './issues.ts'
 import { lintWarning } from './messages.ts'
 import { explainYamlError } from './parse-errors.ts'
@@ -52,7 +55,7 @@ const TOP: YamlMark = { index: 0, line: 0, column: 0 }
  * UNIT_LOAD_FAILED, UNKNOWN_FLAG, IGNORED_VARIABLE, NOT_CHECKED and CONTAINER_LINUX_CONFIG. The
  * last is always the only issue.
  */
-export function lintButane(file: string, text: string, options: ButaneLintOptions = {}): Issue[] {
+export function lintButane(file: string, text: string, options: EtcdLintOptions = {}): Issue[] {
   const source = createSourceText(file, text)
   const textIssue = validateText(source, MAX_TEXT_LENGTH)
   if (textIssue !== undefined) return [textIssue]
@@ -72,7 +75,7 @@ interface ButaneLintContext {
   readonly parsed: SourceText
   readonly document: GoYamlDocument
   readonly issues: Issue[]
-  readonly options: ButaneLintOptions
+  readonly options: EtcdLintOptions
 }
 
 function lintDocument(context: ButaneLintContext): void {
@@ -306,9 +309,29 @@ function detectContainerLinuxConfig(source: SourceText): Issue | undefined {
 function hintFor(text: string): string {
   const flags = etcdSectionToFlags(text)
   const command = `"ExecStart=${[WRAPPER, ...flags].join(' ')}"`
-  const etcd = `add a drop-in for etcd-member.service with "ExecStart=" and ${command}`
+  const etcd = `add etcd-member.service with "enabled: true" and a drop-in with "ExecStart=" and ${command}`
   const enabled = /^\s+(- )?enable:/m.test(text) ? '. Rename "enable" to "enabled"' : ''
-  return `Start with "variant: flatcar" and "version: 1.0.0", then ${etcd}${enabled}.`
+  return `Start with "variant: flatcar" and "version: 1.0.0", then ${etcd}${enabled}.${placeholderHint(flags)}`
+}
+
+/** The placeholders that `ct` expands, each with the variable that it uses on EC2. */
+const EC2_VARIABLES: ReadonlyMap<string, string> = new Map([
+  ['{HOSTNAME}', 'COREOS_EC2_HOSTNAME'],
+  ['{PRIVATE_IPV4}', 'COREOS_EC2_IPV4_LOCAL'],
+  ['{PUBLIC_IPV4}', 'COREOS_EC2_IPV4_PUBLIC'],
+])
+
+function placeholderHint(flags: readonly string[]): string {
+  const placeholders = [...new Set(flags.join(' ').match(/(?<!\$)\{[A-Z][A-Z\d_]*\}/g))]
+  if (placeholders.length === 0) return ''
+  const examples = [...EC2_VARIABLES].flatMap(([placeholder, variable]) =>
+    placeholders.includes(placeholder) ? `\${${variable}} for ${placeholder}` : [],
+  )
+  const onEc2 = examples.length === 0 ? '' : ` (on EC2, ${formatNameList(examples)})`
+  return [
+    ` Butane does not expand placeholders, so replace ${formatNameList(placeholders)} by the machine's own value, or by your platform's Afterburn variable${onEc2}.`,
+    `For a variable, the drop-in also needs "Requires=${METADATA_UNIT}" and "After=${METADATA_UNIT}" under [Unit], and "EnvironmentFile=${METADATA_FILES[0]}" under [Service].`,
+  ].join(' ')
 }
 
 /**

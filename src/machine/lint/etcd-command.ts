@@ -1,77 +1,201 @@
+// Checks the flags and variables of the units that run etcd, in any format of user-data. The checks
+// see each command as systemd expands it, and then look for the line on which a setting is written.
+
+import { flagOfArgument, flagOfVariable } from '../../base/text/flag-variable.ts'
+import type { IssueText } from '../../base/text/source.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
+import type { EtcdVersion } from '../../base/version.ts'
+import type { EtcdCommand } from '../init/etcd-command.ts'
+import { listUnitEtcds, loadUnits } from '../init/setup.ts'
+import { METADATA_FILES } from '../systemd/afterburn.ts'
+import { listConfiguredUnits, listUnitFiles, type UnitDefinition } from '../systemd/unit.ts'
+import { parseUnitFile } from '../systemd/unit-file.ts'
 import { lintWarning } from './messages.ts'
-import type { UnitContent, UnitIssue } from './unit-issue.ts'
 
-/** Matches an ExecStart line that runs Flatcar's etcd-wrapper. */
-const ETCD = /^\s*ExecStart=[-@:+!]*\S*\/etcd-wrapper(?:\s|$)/
-
-/** Returns the lines of etcd commands, including continuation lines, with their 0-based indexes. */
-function commandLines(text: string): readonly { readonly line: string; readonly at: number }[] {
-  let isEtcd = false
-  let isContinued = false
-  return text.split('\n').flatMap((line, at) => {
-    if (/^\s*[#;]/.test(line)) return []
-    if (!isContinued) isEtcd = ETCD.test(line)
-    isContinued = /\\\s*$/.test(line)
-    return isEtcd ? [{ line, at }] : []
-  })
-}
-
-/** The flags of the etcd version that the linted file targets. */
+/** The flags that an etcd may have. Names have no leading dashes. */
 export interface KnownFlags {
-  readonly version: string
-  /** The flag names, without leading dashes. */
+  /** Null if these are the flags of all versions. */
+  readonly version: string | null
   readonly names: readonly string[]
-  /**
-   * Describes which other etcd versions have a flag that the target version lacks. Returns
-   * undefined if there are none.
-   */
+  /** Whether the flag consumes the next argument, unless it is written with `=`. */
+  takesValue(name: string): boolean
+  /** Describes which other versions have a flag that this one lacks, if any do. */
   describeVersions(name: string): string | undefined
 }
 
-/**
- * Reports `ETCD_*` variables that only other etcd versions know. The target version ignores them
- * and only logs a warning.
- */
-export const findIgnoredVariables = (
-  { text, at: path }: UnitContent,
-  flags: KnownFlags,
-): readonly UnitIssue[] =>
-  text.split('\n').flatMap((line, at) =>
-    [...line.matchAll(/(?<=^\s*Environment=.*)\bETCD_(\w+)(?==)/g)].flatMap(
-      ([variable, name = '']): UnitIssue[] => {
-        const versions = flags.describeVersions(name.toLowerCase().replaceAll('_', '-'))
-        return versions === undefined
-          ? []
-          : [
-              {
-                path,
-                line: at + 1,
-                text: lintWarning('IGNORED_VARIABLE', {
-                  variable,
-                  version: flags.version,
-                  versions,
-                }),
-              },
-            ]
-      },
-    ),
-  )
+export interface EtcdLintOptions {
+  /**
+   * Returns the flags of a release, such as an image tag, or of all versions if it is undefined.
+   * Returns undefined if they cannot be known. Without this option, commands are not checked.
+   */
+  readonly findFlags?: (release: string | undefined) => KnownFlags | undefined
+  /** The version that is installed on the machine, if it is known. */
+  readonly etcdVersion?: EtcdVersion | undefined
+  /** The version that etcd-wrapper runs without ETCD_IMAGE_TAG, on a current Flatcar. */
+  readonly wrapperVersion?: EtcdVersion | undefined
+}
 
-/** Reports the flags that the target version lacks. */
-export const findUnknownFlags = (
-  { text, at: path }: UnitContent,
-  { version, names, describeVersions }: KnownFlags,
-): readonly UnitIssue[] =>
-  commandLines(text).flatMap(({ line, at }) =>
-    [...line.matchAll(/(?:^|\s)--?([a-z][\w.-]*)/g)].flatMap(([, flag = '']): UnitIssue[] => {
-      if (names.includes(flag)) return []
-      const data = {
-        flag: `--${flag}`,
-        version,
-        suggestion: findClosestName(flag, names) ?? null,
-        versions: describeVersions(flag) ?? null,
-      }
-      return [{ path, line: at + 1, text: lintWarning('UNKNOWN_FLAG', data) }]
+/** A line of one of the machine's files. */
+interface FileLine {
+  readonly file: string
+  /** 1-based. */
+  readonly line: number
+  readonly content: string
+}
+
+type Files = ReadonlyMap<string, string>
+
+/** An issue, and the pattern of the line that causes it. */
+type Finding = readonly [text: IssueText, pattern: RegExp]
+
+/**
+ * Reports unknown flags and ignored variables. A setting that is not written out in any of the
+ * files, such as a name that is assembled from variables, is not reported.
+ *
+ * @param files - The files that the user-data writes, by path.
+ */
+export function lintEtcdCommands(
+  files: Files,
+  options: EtcdLintOptions,
+): readonly (FileLine & { readonly text: IssueText })[] {
+  const anyVersion = options.findFlags?.(undefined)
+  if (anyVersion === undefined) return []
+  return loadUnits(listConfiguredUnits(files), files).flatMap((unit) =>
+    listUnitEtcds(keepValues(unit, anyVersion), files).flatMap((command) => {
+      const flags = options.findFlags?.(selectRelease(command, unit, files, options))
+      if (flags === undefined) return []
+      const lines = listSettingLines(unit, files)
+      return [
+        ...findUnknownFlags(command, flags),
+        ...findIgnoredVariables(command, unit, flags),
+      ].flatMap(([text, pattern]) => {
+        const found = lines.findLast(({ content }) => pattern.test(content))
+        return found === undefined ? [] : [{ ...found, text }]
+      })
     }),
   )
+}
+
+/**
+ * Rewrites `--name $NAME` as `--name ${NAME}`. The variable may be set only at boot, and would
+ * otherwise expand to no word, which makes the next flag the value.
+ */
+function keepValues(unit: UnitDefinition, flags: KnownFlags): UnitDefinition {
+  const commands = unit.commands.map((command) => ({
+    ...command,
+    words: command.words.map((word, index) =>
+      awaitsValue(command.words[index - 1], flags) ? word.replace(/^\$(\w.*)/, '$${$1}') : word,
+    ),
+  }))
+  return { ...unit, commands }
+}
+
+const awaitsValue = (arg: string | undefined, flags: KnownFlags): boolean =>
+  arg !== undefined && !arg.includes('=') && flags.takesValue(flagOfArgument(arg))
+
+/** Returns the release that a command runs, or undefined if the files do not determine it. */
+function selectRelease(
+  { executable, imageTag, env }: EtcdCommand,
+  unit: UnitDefinition,
+  files: Files,
+  { etcdVersion, wrapperVersion }: EtcdLintOptions,
+): string | undefined {
+  if (executable === 'etcd2') return undefined
+  if (executable !== 'etcd-wrapper') return imageTag ?? etcdVersion
+  // ETCD_IMAGE overrides the tag, and a file that is written at boot may set either.
+  if (env.has('ETCD_IMAGE')) return undefined
+  const hasAllVariables = listEnvironmentFiles(unit).every(
+    (path) => files.has(path) || METADATA_FILES.some((metadata) => metadata === path),
+  )
+  return imageTag ?? etcdVersion ?? (hasAllVariables ? wrapperVersion : undefined)
+}
+
+const listEnvironmentFiles = (unit: UnitDefinition): readonly string[] =>
+  unit.environmentFiles.map((path) => path.replace(/^-/, ''))
+
+/** Reports the flags that the version lacks. Unlike etcd, continues after the first. */
+function findUnknownFlags({ args, executable }: EtcdCommand, flags: KnownFlags): Finding[] {
+  // A subcommand, such as `gateway` or `grpc-proxy`, has other flags.
+  if (/^[^-]/.test(args[0] ?? '')) return []
+  const unknown = new Set<string>()
+  for (let index = 0; index < args.length && args[index] !== '--'; index += 1) {
+    const [, name] = /^--?([a-z][\w.-]*)(?:=|$)/i.exec(args[index] ?? '') ?? []
+    if (name !== undefined && !flags.names.includes(name)) unknown.add(name)
+    if (awaitsValue(args[index], flags)) index += 1
+  }
+  return [...unknown].map((name) => [
+    lintWarning('UNKNOWN_FLAG', {
+      flag: `--${name}`,
+      version: flags.version,
+      suggestion: findClosestName(name, flags.names) ?? null,
+      versions: flags.describeVersions(name) ?? null,
+      isWrapper: executable === 'etcd-wrapper',
+    }),
+    new RegExp(`(?<![\\w-])--?${name.replaceAll('.', '\\.')}(?![\\w.-])`),
+  ])
+}
+
+/**
+ * Reports `ETCD_*` variables that only other versions know, and that the command line does not use
+ * either. etcd ignores them and only logs a warning.
+ */
+function findIgnoredVariables(
+  { env, executable }: EtcdCommand,
+  unit: UnitDefinition,
+  { version, describeVersions }: KnownFlags,
+): Finding[] {
+  const words = [...unit.preCommands, ...unit.commands].flatMap((command) => command.words)
+  const used: readonly string[] = words.join(' ').match(/(?<=\$\{?)\w+/g) ?? []
+  return [...env.keys()].flatMap((variable): Finding[] => {
+    if (version === null || !/^ETCD_\w+$/.test(variable) || used.includes(variable)) return []
+    const versions = describeVersions(flagOfVariable(variable))
+    if (versions === undefined) return []
+    const data = { variable, version, versions, isWrapper: executable === 'etcd-wrapper' }
+    return [[lintWarning('IGNORED_VARIABLE', data), new RegExp(`\\b${variable}=`)]]
+  })
+}
+
+/**
+ * Returns the lines that can give etcd a setting, with the likeliest source last. etcd's arguments
+ * follow the options of its container, so the last match is etcd's even if both have that name.
+ */
+function listSettingLines(unit: UnitDefinition, files: Files): readonly FileLine[] {
+  const assignments = listUnitFiles(unit.name, files).flatMap(([file, text]) => {
+    const lines = toLines(file, text)
+    return parseUnitFile(file, text).flatMap((parsed) => {
+      if (parsed.kind !== 'assignment') return []
+      const { key, value, line: last } = parsed.assignment
+      const before = lines.findLast(({ line, content }) => line < last && !/\\\r?$/.test(content))
+      const own = lines.filter(({ line }) => line > (before?.line ?? 0) && line <= last)
+      return [{ key, value, lines: own }]
+    })
+  })
+  const sinceReset = (key: string) => {
+    const all = assignments.filter((assignment) => assignment.key === key)
+    return all
+      .slice(all.findLastIndex(({ value }) => value === '') + 1)
+      .flatMap(({ lines }) => lines)
+  }
+  // The files that a command names, as with `docker run --env-file`.
+  const others = [...files.keys()].filter((path) =>
+    [...unit.preCommands, ...unit.commands].some(({ words }) =>
+      words.some((word) => word === path || word.endsWith(`=${path}`)),
+    ),
+  )
+  const readLines = (path: string) => toLines(path, files.get(path) ?? '')
+  return [
+    ...others.flatMap(readLines),
+    ...sinceReset('ExecStartPre'),
+    ...sinceReset('Environment'),
+    ...listEnvironmentFiles(unit).flatMap(readLines),
+    ...sinceReset('ExecStart'),
+  ]
+}
+
+/** Returns the lines of a file, without its comments. */
+const toLines = (file: string, text: string): readonly FileLine[] =>
+  text
+    .split('\n')
+    .flatMap((content, index) =>
+      /^\s*[#;]/.test(content) ? [] : { file, line: index + 1, content },
+    )

@@ -7,6 +7,7 @@ import { toIgnitionKey } from '../ignition/json.ts'
 import { findVersionWithoutSchema, parseIgnition, SCHEMA_VERSIONS } from '../ignition/read.ts'
 import { valueEntryToIssue } from './butane-entries.ts'
 import { lintButaneUnits } from './butane-units.ts'
+import type { EtcdLintOptions } from './etcd-command.ts'
 import { sortAndDedupeIssues } from './issues.ts'
 import { lintWarning } from './messages.ts'
 
@@ -16,7 +17,7 @@ import { lintWarning } from './messages.ts'
  * Codes have the prefix IGNITION_. They are JSON, NOT_CHECKED, UNKNOWN_KEY, and the codes of `lintButane` for
  * values and units.
  */
-export function lintIgnition(file: string, text: string): Issue[] {
+export function lintIgnition(file: string, text: string, options: EtcdLintOptions): Issue[] {
   const source = createSourceText(file, text)
   const version = findVersionWithoutSchema(text)
   if (version !== undefined) {
@@ -27,7 +28,9 @@ export function lintIgnition(file: string, text: string): Issue[] {
   if (parsed.kind === 'failed')
     return [ignitionIssueAt(source, parsed.at, parseIssue(parsed.problem))]
   const { document, entries, config } = parsed
-  const unitIssues = lintButaneUnits(config).map(({ path, text: issue }) => {
+  // Spec 2 is also that of Container Linux, whose wrapper ran older versions.
+  const etcd = parsed.version.startsWith('2.') ? { ...options, wrapperVersion: undefined } : options
+  const unitIssues = lintButaneUnits(config, etcd).map(({ path, text: issue }) => {
     const steps = path.map((step) => (typeof step === 'string' ? toIgnitionKey(step) : step))
     const at = locateEntry(document, { kind: 'warning', path: steps, message: '' })
     return ignitionIssueAt(source, at.index, issue)

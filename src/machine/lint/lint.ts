@@ -5,7 +5,7 @@
 // The entry points are `lintUserData` (cloud-config and Ignition JSON) and `lintButane`; both
 // return `Issue`s. YAML syntax errors are explained (parse-errors.ts) and repaired (repair-yaml.ts)
 // so that one run reports all of them. keys.ts, etcd.ts, units.ts and text.ts then check a
-// cloud-config through a `LintContext`.
+// cloud-config through a `LintContext`. etcd-command.ts checks etcd's flags in every format.
 //
 // messages.ts holds the wording of the rules.
 
@@ -25,6 +25,7 @@ import {
   looksLikeIgnition,
 } from '../cloudinit/user-data.ts'
 import { lintEtcd } from './etcd.ts'
+import type { EtcdLintOptions } from './etcd-command.ts'
 import { lintIgnition } from './ignition.ts'
 import { cloudConfigIssueAt, sortAndDedupeIssues } from './issues.ts'
 import { lintKeys } from './keys.ts'
@@ -33,13 +34,13 @@ import { type LintContext, listItems, mapValue, reportIssue, scalarText } from '
 import { explainCloudConfig, explainYaml } from './parse-errors.ts'
 import { repairYaml } from './repair-yaml.ts'
 import { lintLines } from './text.ts'
-import { lintUnits } from './units.ts'
+import { lintEtcdUnits, lintUnits } from './units.ts'
 
 /** Maximum number of YAML syntax errors reported per document. */
 const MAX_REPAIRS = 50
 const HEADER = '#cloud-config'
 
-export interface LintOptions {
+export interface LintOptions extends EtcdLintOptions {
   /**
    * The datasource that supplies the address variables. By default, all addresses are assumed to be
    * available.
@@ -65,12 +66,12 @@ export function lintUserData(file: string, raw: string, options: LintOptions = {
   if (problem !== undefined) return [corruptGzipIssue(file, problem)]
   if (findUnsupportedFormat(text) !== undefined) return []
   const source = createSourceText(file, text)
-  if (looksLikeIgnition(text)) return lintIgnition(file, text)
+  if (looksLikeIgnition(text)) return lintIgnition(file, text, options)
   switch (classifyUserData(text)) {
     case 'empty':
       return [cloudConfigIssueAt(source, TOP, EMPTY)]
     case 'ignition':
-      return lintIgnition(file, text)
+      return lintIgnition(file, text, options)
     default:
       return lintCloudConfig(source, options)
   }
@@ -91,7 +92,7 @@ function corruptGzipIssue(file: string, problem: string): Issue {
   return { severity: 'error', code: 'CLOUD_CONFIG_CORRUPT_GZIP', file, message, hint }
 }
 
-function lintCloudConfig(source: SourceText, { datasource }: LintOptions): Issue[] {
+function lintCloudConfig(source: SourceText, options: LintOptions): Issue[] {
   const { parsed, issues, isReadable } = repairSyntax(source)
   const document = parseGoYaml(parsed.text)
   if (!isReadable || document.kind === 'failed') return sortAndDedupeIssues(issues)
@@ -99,8 +100,10 @@ function lintCloudConfig(source: SourceText, { datasource }: LintOptions): Issue
   lintKeys(lint)
   lintEtcd(lint)
   lintUnits(lint)
+  // A cloud-config may be meant for Container Linux, whose wrapper ran older versions.
+  lintEtcdUnits(lint, { ...options, wrapperVersion: undefined })
   lintFiles(lint)
-  lintLines(lint, datasource)
+  lintLines(lint, options.datasource)
   return sortAndDedupeIssues(lint.issues)
 }
 

@@ -135,6 +135,9 @@ function wrongTypeHint({ expected, element, found, value }: WrongType): string {
   return `Put each item on its own line, such as "- ${example}".`
 }
 
+const otherVersionHint = (versions: string, isWrapper: boolean): string =>
+  `It is ${versions}. Remove it, or ${isWrapper ? 'set ETCD_IMAGE_TAG' : 'run another version'}.`
+
 /** The wording of each rule. The parameter is the type of the rule's `Issue.data`. */
 const RULES = {
   NOT_CHECKED: (data: { format: string; version: string; known: string }) => ({
@@ -197,21 +200,28 @@ const RULES = {
   /** `versions` describes the other versions that have the flag. */
   UNKNOWN_FLAG: (data: {
     flag: string
-    version: string
+    /** Null if no version has the flag, and the command's version is unknown. */
+    version: string | null
     suggestion: string | null
     versions: string | null
+    isWrapper: boolean
   }) => ({
-    message: `etcd ${data.version} has no flag ${data.flag}.`,
+    message: `${data.version === null ? 'etcd' : `etcd ${data.version}`} has no flag ${data.flag}.`,
     hint:
       data.versions !== null
-        ? `It is ${data.versions}. Remove it, or set ETCD_IMAGE_TAG.`
+        ? otherVersionHint(data.versions, data.isWrapper)
         : data.suggestion === null
           ? 'Correct or remove the flag.'
           : `Did you mean --${data.suggestion}?`,
   }),
-  IGNORED_VARIABLE: (data: { variable: string; version: string; versions: string }) => ({
+  IGNORED_VARIABLE: (data: {
+    variable: string
+    version: string
+    versions: string
+    isWrapper: boolean
+  }) => ({
     message: `etcd ${data.version} ignores ${data.variable}.`,
-    hint: `It is ${data.versions}. Remove it, or set ETCD_IMAGE_TAG.`,
+    hint: otherVersionHint(data.versions, data.isWrapper),
   }),
 
   // Units and drop-ins.

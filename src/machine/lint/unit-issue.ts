@@ -12,6 +12,8 @@ export interface UnitIssue {
 
 /** The content of a unit or drop-in, and its path in the config. */
 export interface UnitContent {
+  /** The path on the machine. */
+  readonly file: string
   readonly text: string
   readonly at: ButanePath
 }

@@ -1,7 +1,8 @@
 import type { GoYamlNode } from '../../base/go/yaml-node.ts'
 import { resolveScalarV1 } from '../../base/go/yaml-v1-scalar.ts'
-import { lineText } from '../../base/text/source.ts'
+import { type IssueText, lineText } from '../../base/text/source.ts'
 import { lintUnitContent } from './butane-units.ts'
+import { type EtcdLintOptions, lintEtcdCommands } from './etcd-command.ts'
 import { cloudConfigIssueAt } from './issues.ts'
 import { lintWarning } from './messages.ts'
 import {
@@ -20,6 +21,39 @@ const SUFFIX =
 export function lintUnits(lint: LintContext): void {
   const coreos = mapValue(lint, lint.document.root ?? undefined, 'coreos')
   for (const unit of listItems(lint, mapValue(lint, coreos, 'units'))) lintUnit(lint, unit)
+}
+
+/** Checks the etcd commands of the units under `coreos.units` and `write_files`. */
+export function lintEtcdUnits(lint: LintContext, options: EtcdLintOptions): void {
+  const nodes = locateFiles(lint)
+  const files = new Map([...nodes].map(([path, node]) => [path, scalarText(lint, node) ?? '']))
+  for (const { file, line, text } of lintEtcdCommands(files, options)) {
+    const node = nodes.get(file)
+    if (node !== undefined) reportAtLine(lint, node, line, text)
+  }
+}
+
+/** Returns the content of each file that is written without an encoding, by path. */
+function locateFiles(lint: LintContext): ReadonlyMap<string, GoYamlNode> {
+  const root = lint.document.root ?? undefined
+  const textOf = (node: GoYamlNode, key: string) =>
+    scalarText(lint, mapValue(lint, node, key)) ?? ''
+  const nodes = new Map<string, GoYamlNode>()
+  const add = (path: string, entry: GoYamlNode) => {
+    const content = mapValue(lint, entry, 'content')
+    if (content !== undefined && textOf(entry, 'content') !== '') nodes.set(path, content)
+  }
+  for (const file of listItems(lint, mapValue(lint, root, 'write_files')))
+    if (textOf(file, 'encoding') === '') add(textOf(file, 'path'), file)
+  for (const unit of listItems(lint, mapValue(lint, mapValue(lint, root, 'coreos'), 'units'))) {
+    if (isTrue(lint, mapValue(lint, unit, 'mask'))) continue
+    const folder = isTrue(lint, mapValue(lint, unit, 'runtime')) ? '/run' : '/etc'
+    const path = `${folder}/systemd/system/${textOf(unit, 'name')}`
+    add(path, unit)
+    for (const dropIn of listItems(lint, mapValue(lint, unit, 'drop_ins')))
+      add(`${path}.d/${textOf(dropIn, 'name')}`, dropIn)
+  }
+  return nodes
 }
 
 function lintUnit(lint: LintContext, unit: GoYamlNode): void {
@@ -44,18 +78,27 @@ function lintUnit(lint: LintContext, unit: GoYamlNode): void {
   }
 }
 
-/**
- * Lints a unit's content if it is a literal block (`|`), the only style that preserves line
- * numbers.
- */
+/** A literal block (`|`) is the only style of scalar that preserves line numbers. */
+const isLiteralBlock = (lint: LintContext, node: GoYamlNode): boolean =>
+  lint.parsed.text[node.at.index] === '|'
+
+/** Lints a unit's content if it is a literal block. */
 function lintContent(lint: LintContext, node: GoYamlNode | undefined): void {
   const text = scalarText(lint, node)
-  if (node === undefined || text === undefined || lint.parsed.text[node.at.index] !== '|') return
-  const start = locateMark(lint, node.at).line
-  for (const { line = 1, text: issue } of lintUnitContent(text, [])) {
-    const column = lineText(lint.source, start + line).search(/\S|$/) + 1
-    lint.issues.push(cloudConfigIssueAt(lint.source, { line: start + line, column }, issue))
+  if (node === undefined || text === undefined || !isLiteralBlock(lint, node)) return
+  for (const { line = 1, text: issue } of lintUnitContent(text, []))
+    reportAtLine(lint, node, line, issue)
+}
+
+/** Reports an issue at a 1-based line of a literal block, or at the start of any other scalar. */
+function reportAtLine(lint: LintContext, node: GoYamlNode, offset: number, text: IssueText): void {
+  if (!isLiteralBlock(lint, node)) {
+    reportIssue(lint, node.at, text)
+    return
   }
+  const line = locateMark(lint, node.at).line + offset
+  const column = lineText(lint.source, line).search(/\S|$/) + 1
+  lint.issues.push(cloudConfigIssueAt(lint.source, { line, column }, text))
 }
 
 function lintDropIn(lint: LintContext, dropIn: GoYamlNode): void {

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { formatIssue } from '../../../src/base/errors.ts'
 import { findScenarioWarnings } from '../../../src/harness/scenario/errors/warnings.ts'
 import { lintDocument } from '../../../src/harness/scenario/lint-document.ts'
+import { runScenario, scenario } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
 
 const lint = (text: string): readonly string[] =>
@@ -31,9 +32,48 @@ systemd:
 
   expect(lint(text)).toMatchInlineSnapshot(`
     [
-      "a.yaml:1:1: This is a Container Linux Config (for the \`ct\` transpiler), not a Butane config. Butane has no "etcd" section. Start with "variant: flatcar" and "version: 1.0.0", then add a drop-in for etcd-member.service with "ExecStart=" and "ExecStart=/usr/lib/flatcar/etcd-wrapper --discovery=https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3 --listen-peer-urls=http://10.0.0.1:2380". Rename "enable" to "enabled". [BUTANE_CONTAINER_LINUX_CONFIG]",
+      "a.yaml:1:1: This is a Container Linux Config (for the \`ct\` transpiler), not a Butane config. Butane has no "etcd" section. Start with "variant: flatcar" and "version: 1.0.0", then add etcd-member.service with "enabled: true" and a drop-in with "ExecStart=" and "ExecStart=/usr/lib/flatcar/etcd-wrapper --discovery=https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3 --listen-peer-urls=http://10.0.0.1:2380". Rename "enable" to "enabled". [BUTANE_CONTAINER_LINUX_CONFIG]",
     ]
   `)
+})
+
+test('a cluster forms if the advice for the placeholders of a Container Linux Config is followed', () => {
+  const [issue] = lintDocument(
+    'a.yaml',
+    `etcd:
+  name: "{HOSTNAME}"
+  discovery: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3
+  listen_peer_urls: "http://{PRIVATE_IPV4}:2380"
+  initial_advertise_peer_urls: "http://{PRIVATE_IPV4}:2380"
+  listen_client_urls: "http://0.0.0.0:2379"
+  advertise_client_urls: "http://{PRIVATE_IPV4}:2379"
+`,
+  )
+  const hint = issue?.hint ?? ''
+  const quoted = (keys: string) => hint.match(new RegExp(`(?<=")(${keys})=[^"]*`, 'g')) ?? []
+  let dropIn = [
+    '[Unit]',
+    ...quoted('Requires|After'),
+    '[Service]',
+    ...quoted('EnvironmentFile|ExecStart'),
+  ]
+    .map((line) => `            ${line}\n`)
+    .join('')
+  for (const [, variable = '', placeholder = ''] of hint.matchAll(/(\$\{\w+\}) for (\{\w+\})/g))
+    dropIn = dropIn.replaceAll(placeholder, variable)
+
+  const run = runScenario(
+    scenario({
+      'etcd-version': '3.5',
+      cluster: { size: 3, 'user-data': DROP_IN + dropIn },
+      expect: [{ at: '15s', healthy: true }],
+      duration: '15s',
+    }),
+    { strict: true },
+  )
+
+  expect(lint(DROP_IN + dropIn)).toEqual([])
+  expect(run.failures).toEqual([])
 })
 
 test.each([

@@ -9,12 +9,15 @@ import { type RunView, recordsOf } from '../run-view.ts'
  */
 export function lintUserDataAt(run: RunView, machine: string, at: SimTime): readonly Issue[] {
   const config = run.scenario.machines.find(({ name }) => name === machine)
-  const changes = recordsOf(run, 'action.applied').flatMap(({ t, event: { action } }) =>
-    t <= at && 'change' in action && action.machine === machine
-      ? (action.change?.userData ?? [])
-      : [],
+  const actions = recordsOf(run, 'action.applied').flatMap(({ t, event: { action } }) =>
+    t <= at && 'machine' in action && action.machine === machine ? action : [],
   )
+  const changes = actions.flatMap((action) =>
+    'change' in action ? (action.change?.userData ?? []) : [],
+  )
+  const upgrade = actions.findLast((action) => action.kind === 'upgrade')
+  const etcdVersion = upgrade?.etcdVersion ?? config?.etcdVersion ?? run.scenario.etcdVersion
   const userData = changes.at(-1) ?? config?.userData ?? null
   const isKnown = userData !== null && (config?.datasources?.length ?? 1) === 1
-  return isKnown ? lintDocument('user-data', userData) : []
+  return isKnown ? lintDocument('user-data', userData, { etcdVersion }) : []
 }
