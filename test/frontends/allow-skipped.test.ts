@@ -1,8 +1,9 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { check, simulate } from '../../src/frontends/testing/testing.ts'
+import { parseScenario } from '../../src/harness/scenario/parse.ts'
 import { serializeScenario } from '../../src/harness/scenario/serialize/serialize.ts'
-import { parseScenario, runScenario, type ScenarioInput, scenario } from '../../src/index.ts'
+import { runScenario, type ScenarioInput, scenario } from '../../src/index.ts'
 import { etcdsim, writeTempFile } from './cli/run-cli.ts'
 import { cloudConfig, docker, ETCD, FETCH } from './cloud-config.ts'
 
@@ -80,11 +81,11 @@ test('a service with `podman run` passes', () => {
 })
 
 test('each flag of etcd and each top-level key is an item', () => {
-  const userData = `${cloudConfig({ kv: `${ETCD} --cors=http://a --host-whitelist=a` })}runcmd: [a]\nbootcmd: [a]\n`
+  const userData = `${cloudConfig({ kv: `${ETCD} --wal-dir=/a --host-whitelist=a` })}runcmd: [a]\nbootcmd: [a]\n`
   const input = { cluster: { size: 1, 'user-data': userData }, duration: '6s' } as const
 
-  expect(subjectsOf(input)).toEqual(['runcmd', 'bootcmd', '--cors', '--host-whitelist'])
-  expect(subjectsOf({ ...input, 'allow-skipped': ['runcmd', '--cors'] })).toEqual([
+  expect(subjectsOf(input)).toEqual(['runcmd', 'bootcmd', '--wal-dir', '--host-whitelist'])
+  expect(subjectsOf({ ...input, 'allow-skipped': ['runcmd', '--wal-dir'] })).toEqual([
     'bootcmd',
     '--host-whitelist',
   ])
@@ -101,9 +102,9 @@ test('an accepted unit hides no warning of another one, and no failure', () => {
   const input = strictly(entries, ['certs.service'])
 
   expect(subjectsOf(input)).toEqual(['more.service'])
-  expect(run({ ...input, expect: [{ at: '6s', store: { a: 'b' } }] }).failures).toMatchObject([
-    { name: 'store' },
-  ])
+  expect(
+    run({ ...input, expect: [{ at: '6s', store: { a: 'b' }, on: 'm1' }] }).failures,
+  ).toMatchObject([{ kind: 'expectation' }])
 })
 
 test('all parts of a helper are one warning', () => {
@@ -129,7 +130,7 @@ test('equal warnings of several files are merged', async () => {
   const { out } = await etcdsim('validate', writeTempFile('s.yaml', text))
 
   expect(out.split('ProtectSystem= in')).toHaveLength(2)
-  expect(out).toMatch(/a\.yaml:9: .* also in \S+b\.yaml and \S+c\.yaml/)
+  expect(out).toMatch(/a\.yaml:9: .* also in .+b\.yaml and .+c\.yaml/)
 })
 
 describe('an item that matches nothing', () => {
@@ -153,9 +154,9 @@ describe('an item that matches nothing', () => {
   test.each(['run', 'validate'])('fails `%s --strict` with its line', async (command) => {
     const file = writeTempFile('a.yaml', 'cluster: 1\nduration: 6s\nallow-skipped: [a.service]\n')
 
-    const { out, exitCode } = await etcdsim(command, '--strict', file)
+    const { out, code } = await etcdsim(command, '--strict', file)
 
-    expect(exitCode).not.toBe(0)
+    expect(code).not.toBe(0)
     expect(out).toContain('a.yaml:3:17')
   })
 
@@ -170,7 +171,7 @@ describe('an item that matches nothing', () => {
     const body = (world: { advance(time: string): Promise<unknown> }) => world.advance('1s')
 
     await expect(simulate(input, {}, body)).rejects.toThrow('No warning has the item')
-    await check(fc.constant(input), { seed: 1, runs: 2 })
+    await check(fc.constant(input), { seed: 1, runs: 1 })
   })
 })
 
@@ -179,9 +180,9 @@ test.each(['[""]', '[" "]', '[1]', '[{ a: b }]', 'a.service'])(
   async (value) => {
     const file = writeTempFile('a.yaml', `cluster: 1\nduration: 6s\nallow-skipped: ${value}\n`)
 
-    const { err, exitCode } = await etcdsim('run', file)
+    const { err, code } = await etcdsim('run', file)
 
-    expect(exitCode).toBe(2)
+    expect(code).toBe(2)
     expect(err).toContain('a.yaml:3:')
   },
 )

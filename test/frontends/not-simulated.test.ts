@@ -71,7 +71,7 @@ test('a member that advertises only a Unix socket is healthy, with a warning', (
     scenario({ 'etcd-version': '3.7', cluster: { size: 1, flags: urls }, duration: '5s' }),
   )
 
-  expect(run.warnings.at(-1)?.message).toContain('the Unix socket in --listen-client-urls')
+  expect(run.warnings[0]?.message).toContain('the Unix socket in --listen-client-urls')
   expect(run.report().isHealthy).toBe(true)
 })
 

@@ -161,7 +161,8 @@ export function searchScenarios<T>(
   const { scenarios, points } = source
   const { seed: firstSeed = 1, faults = {}, bugs = [], everyStep, strict = false } = options
   const { watchBug, setScenario, listIdleBugs } = watchBugs(bugs)
-  const extensions = { ...extensionsOf(options), bugs, watchBug, strict }
+  const isDrawn = isArbitrary(scenarios)
+  const extensions = { ...extensionsOf(options), bugs, watchBug, strict, isDrawn }
   if (faults) validateFaultOptions(faults)
   const strategy = everyStep ? 'every-step' : 'random'
   const cases: CaseOptions = faults

@@ -286,7 +286,7 @@ export async function runWorld<T>(
   signal?.throwIfAborted()
   requireNodeInternals()
   installShims()
-  const run = startInSandbox(cluster, { ...options, watchBug: settings.watchBug })
+  const run = startInSandbox(cluster, { ...options, watchBug: settings.watchBug, drawn })
   requireNeeds(run.scenario, { ...run.options, hasBody: true })
   // An invalid step is an error in the input, so report it before it can look like a failed test.
   const parsedFaults = parseSteps(faults, { ...run.stepScope, now: 0 })
@@ -339,7 +339,6 @@ export async function runWorld<T>(
       hasGeneratedFaults,
       isSearch,
       hasInput: input !== undefined,
-      isDrawn: drawn !== undefined,
       deferred,
     })
     if (input !== undefined && apps.started.length > 0)
@@ -436,7 +435,7 @@ function createRuntime(run: Simulation, options: WorldOptions): Runtime {
   return runtime
 }
 
-type StartOptions = WorldOptions & Pick<RunSettings, 'watchBug'>
+type StartOptions = WorldOptions & Pick<RunSettings, 'watchBug' | 'drawn'>
 
 /**
  * Starts the simulation. Custom invariants create their state before the world exists, so the
@@ -459,6 +458,7 @@ function startSimulation(cluster: ScenarioArgument, options: StartOptions): Simu
     ...(seed === undefined ? {} : { seed: String(seed) }),
     ...(bugs === undefined ? {} : { bugs }),
     ...(options.watchBug && { watchBug: options.watchBug }),
+    ...(options.drawn !== undefined && { isDrawn: true }),
     ...(programs === undefined ? {} : { programs }),
     ...(properties === undefined ? {} : { properties }),
     ...(options.allowViolations && { allowViolations: options.allowViolations }),

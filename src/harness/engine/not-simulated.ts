@@ -64,7 +64,7 @@ export class NotSimulatedSettings implements WorldSink {
     return this.items
       .filter((item) => allowed.every((one) => one.item !== item))
       .map((item) => {
-        const findings = this.findings.filter((one) => one.item === item)
+        const findings = this.findings.filter((one) => one.item === item).sort(byFile)
         const advice = findings[0]?.fix === undefined ? 'To accept that' : 'To accept it instead'
         const accept = ` ${advice}, add ${JSON.stringify(item)} to "allow-skipped" in the scenario.`
         const message = describe(findings) + (this.hasEtcd ? accept : '')
@@ -138,6 +138,12 @@ export class NotSimulatedSettings implements WorldSink {
     for (const { line, ...omission } of findSkipped(event))
       this.add({ ...omission, source: { file, line } })
   }
+}
+
+/** Machines boot in an order that depends on the seed. A finding without a file comes last. */
+function byFile({ source: a }: Finding, { source: b }: Finding): number {
+  if (a === undefined || b === undefined) return Number(a === undefined) - Number(b === undefined)
+  return Number(a.file > b.file) - Number(a.file < b.file)
 }
 
 /** Describes the findings of one item, at the place of the first. */

@@ -71,6 +71,12 @@ export interface SimulationOptions extends CompileOptions {
   /** If true, a warning fails the run. Default: false. */
   readonly strict?: boolean
   /**
+   * True if an arbitrary has drawn the scenario, which then need not use each item of `allow-skipped`.
+   *
+   * @internal
+   */
+  readonly isDrawn?: boolean
+  /**
    * Accepts an invariant whose events the scenario cannot produce, and a `sometimes` that is never
    * true. A search sets this, and decides both from all of its runs.
    *
@@ -126,6 +132,7 @@ export const SIMULATION_OPTIONS: OptionRules<SimulationOptions> = {
   failOnKnownBugs: BOOLEAN,
   allowViolations: either(listOf(STRING), oneOf(true)),
   strict: BOOLEAN,
+  isDrawn: BOOLEAN,
   allowIdleProperties: BOOLEAN,
 }
 

@@ -86,8 +86,6 @@ export interface VerdictOptions {
   readonly end?: StopReason
   /** See `EvidenceInput.hasGeneratedFaults`. Default: false. */
   readonly hasGeneratedFaults?: boolean
-  /** True if an arbitrary has drawn the scenario. Default: false. */
-  readonly isDrawn?: boolean
   /** True if the caller compares the exits with those of a baseline. Default: false. */
   readonly hasBaseline?: boolean
   /** True for a run of a search, also one without faults. Default: false. */
@@ -140,7 +138,8 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
   // 3. etcd broke by itself. 4. The cluster never came up.
   const { exits, neverUp } = system
 
-  const isAsWritten = !hasGeneratedFaults && !options.isDrawn && scenario.saved === undefined
+  const isAsWritten =
+    !hasGeneratedFaults && !simulation.options.isDrawn && scenario.saved === undefined
   const warnings = [
     ...faults.warnings,
     ...bugs.warnings,

@@ -46,6 +46,9 @@ const FOLLOW_SUBCOMMANDS: ReadonlySet<string> = new Set(['logs', 'attach', 'wait
  */
 const ETCD_IMAGE = /(?:^|\/)etcd(?::(?:v(?=\d))?(\w[\w.-]*))?(?:@\S+)?$/
 
+/** Besides etcd, its image has etcdctl, etcdutl and (in older releases) a shell. */
+const OTHER_PROGRAM = /(?:^|\/)(?:\w*sh|etcd[cu]tl)$/
+
 const DETACH_OPTIONS = ['-d', '--detach']
 
 /** Returns true if the command exits without waiting for its container. */
@@ -74,10 +77,8 @@ export function unwrapEtcdContainer(
   const { options, rest } = parseOptions(args.slice(1))
   const image = ETCD_IMAGE.exec(rest[0] ?? '')
   if (image === null) return undefined
-  // A container of the etcd image may run etcdctl, etcdutl or (in older releases) a shell instead
-  // of etcd.
   const entrypoint = options.find(([option]) => option === '--entrypoint')?.[1] ?? rest[1] ?? ''
-  if (/(?:^|\/)(?:\w*sh|etcd[cu]tl)$/.test(entrypoint)) return undefined
+  if (OTHER_PROGRAM.test(entrypoint)) return undefined
   const environment = new Map<string, string>()
   for (const [option, value] of options) {
     if (option === '--env-file') addFile(environment, files.get(value))
@@ -120,6 +121,7 @@ function unwrapRkt({ args, path }: Command, files: Files): EtcdContainer | undef
   const words = begin < 0 ? [] : args.slice(begin + 1).filter((arg) => arg !== '---')
   // rkt takes options on both sides of the image.
   const { options } = parseOptions(args.slice(1).filter((arg) => arg !== image.input))
+  if (valuesOf(options, '--exec').some((program) => OTHER_PROGRAM.test(program))) return undefined
   return toContainer({ path, image, words, environment, options }, files, false)
 }
 

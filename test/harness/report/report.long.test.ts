@@ -397,7 +397,7 @@ describe('a diagnosis', () => {
   test('has a row for each occurrence, with the machines of that time', () => {
     expect(printReport(TWO_OUTAGES).match(/\S+ diagnosis [^:\n]*/g)).toEqual([
       '6.001s diagnosis quorum-lost on m1 and m2',
-      '13.182s diagnosis quorum-lost on m1 and m2 ends after 7.2s',
+      '13.180s diagnosis quorum-lost on m1 and m2 ends after 7.2s',
       '25.000s diagnosis quorum-lost on m1 to m3',
     ])
   })

@@ -215,6 +215,10 @@ const toIssue = (file: string, warning: NotSimulatedWarning): Issue => ({
   ...(warning.file !== file && { file }),
   ...warning.location,
   message: warning.message,
+  hint:
+    warning.kind === 'not-simulated'
+      ? 'Test this on real machines.'
+      : 'Copy each item from the warning that it accepts.',
 })
 
 const formatCount = (number: number, noun: string): string =>
