@@ -127,11 +127,14 @@ describe('a bug', () => {
     await expect(check(1, options, wait)).rejects.toThrow(message)
   })
 
-  longTest('only warns in a search if the discovery service has its hook', async () => {
+  longTest('that can act only in the discovery service warns, and is watched there', async () => {
     const input = { ...ONE, ...v35, ...discovery, bugs: ['ttl-uses-local-clock'] }
-    const { warnings } = await check(input, { seed: 1, runs: 2, faults: { kinds: ['pause'] } })
+    const search = check(input, { seed: 1, runs: 2, faults: { kinds: ['pause'] } })
 
-    expect(warnings[0]?.message).toContain('can act only in the discovery service')
+    expect(runScenario(scenario({ ...input, duration: '5s' })).warnings[0]?.message).toContain(
+      'can act only in the discovery service',
+    )
+    await expect(search).rejects.toThrow('changed no decision in any run')
   })
 
   test('fails a strict test', () =>

@@ -111,7 +111,7 @@ describe('a step', () => {
     ['pause: m3', 'm3 was powered off'],
     ['resume: m1', 'm1 was not paused'],
     ['kill: m3', 'etcd was not running on m3'],
-    ['start: { machine: m3 }', 'm3 had not finished booting'],
+    ['start: { machine: m3 }', 'm3 was powered off'],
     ['when: { kind: member.removed }, boot: m3', 'never ran'],
     ['when: { kind: action.applied }, after: 1m, boot: m3 }, { at: 11s, kill: m1', 'after the end'],
   ]
