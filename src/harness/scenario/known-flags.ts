@@ -42,8 +42,14 @@ const ANY_VERSION: KnownFlags = {
 }
 
 /** Whether a release has a higher number than another. `3.4` is not higher than `3.4.23`. */
-const isNewer = (release: string, other: string): boolean =>
-  (/^v?(\d[\d.]*)/.exec(release)?.[1] ?? '').localeCompare(other, 'en', { numeric: true }) > 0
+function isNewer(release: string, other: string): boolean {
+  const [numbers, others] = [numbersOf(release), numbersOf(other)]
+  const at = numbers.findIndex((number, position) => number !== others[position])
+  return at >= 0 && (numbers[at] ?? 0) > (others[at] ?? -1)
+}
+
+const numbersOf = (release: string): readonly number[] =>
+  /^v?(\d+(\.\d+)*)/.exec(release)?.[1]?.split('.').map(Number) ?? []
 
 /**
  * Returns the flags of a release such as `v3.5.16`, or those of all versions if it is unknown or
