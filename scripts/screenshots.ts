@@ -23,6 +23,9 @@ interface Screenshot {
 
 const PHONE = { width: 390, height: 844 }
 
+/** Low enough to share a laptop's first screen with the commands below it. */
+const README = { steps: 7, size: { width: 1280, height: 640 } }
+
 const LOST_LEASE = `title: A lock survives a partition
 cluster: 3
 steps:
@@ -39,6 +42,8 @@ duration: 40s
 
 const SCREENSHOTS: readonly Screenshot[] = [
   { name: 'playground-light', steps: 4 },
+  { name: 'readme-light', ...README },
+  { name: 'readme-dark', ...README, isDark: true },
   { name: 'playground-dark', steps: 8, isDark: true },
   { name: 'playground/split-brain', hash: '#s=split-brain', steps: 10 },
   { name: 'playground/raft-uncommitted', hash: '#s=leader-partition&w=raft', steps: 6 },

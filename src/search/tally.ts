@@ -63,9 +63,6 @@ const formatExemption = (exemption: Counted): string =>
 const formatRuns = (count: ExemptionCount): string =>
   `${formatCount(count.runs, 'run')} ${formatExemption(count)} (${count.runs === 1 ? 'that run' : 'the first'} has the seed ${count.seed})`
 
-const SET_ASIDE_NOTE =
-  'Your properties were checked in those runs too. Only what the bug explains was excused, such as an `eventually` that is false while the cluster is stuck.'
-
 /** A shorter search of the library is extended to this many runs before it fails for having tested no fault. */
 export const MIN_RUNS_TO_GIVE_UP = 30
 
@@ -273,8 +270,12 @@ export class SearchTally {
 
   /** Returns the lines of a summary that say which runs were exempt, and what was checked in them. */
   formatExemptions(): readonly string[] {
-    const lines = this.exemptions.map((count) => `${formatRuns(count)}.`)
-    return isSetAside(this.exemptions) ? [...lines, SET_ASIDE_NOTE] : lines
+    return this.exemptions.map((count) => `${formatRuns(count)}.`)
+  }
+
+  /** The number of runs that a known upstream bug has set aside. */
+  get setAsideRuns(): number {
+    return this.exemptions.reduce((sum, one) => sum + (one.kind === 'set-aside' ? one.runs : 0), 0)
   }
 
   /** Returns the line of a summary that says in how many runs there were clients, if that applies. */

@@ -33,6 +33,8 @@ export interface WorldConfig {
   readonly steps: readonly ScheduledStep[]
   /** Names of the injected bugs that are enabled from the start. */
   readonly bugs: readonly string[]
+  /** The items of the scenario's `allow-skipped`. Default: none. */
+  readonly allowedSkips?: readonly string[]
   /** Overrides for etcd's internal limits. Default: the values of real etcd. */
   readonly limits?: InternalLimits
   /** `NAME:PASSWORD`, with which etcdctl logs in unless it has `--user`. Default: it does not log in. */

@@ -13,7 +13,7 @@ import type { Core } from './core.ts'
 import { isDiscoveryHost } from './host-roles.ts'
 import { isEtcd } from './processes/is-etcd.ts'
 import type { TraceRecord } from './trace-record.ts'
-import { listRunningMembers } from './view.ts'
+import { listMembersOf, listRunningMembers } from './view.ts'
 
 /** A committed cluster configuration. Members are named by machine, in the order of the scenario. */
 export interface Configuration {
@@ -30,6 +30,14 @@ export interface Configuration {
   readonly peerUrls: Readonly<Record<string, readonly string[]>>
   /** The machines that were removed and not added again, each with the cluster that it has left. */
   readonly removed: Readonly<Record<string, string | null>>
+}
+
+/** From the event `seq` on, the member on `machine` takes its entries from the one on `leader`. */
+export interface Following {
+  readonly t: SimTime
+  readonly seq: number
+  readonly machine: string
+  readonly leader: string
 }
 
 /** Returns the machines that boot by themselves and then start etcd. */
@@ -60,6 +68,14 @@ export class Membership {
   current: Configuration
   /** Every configuration so far, oldest first. */
   history: readonly Configuration[]
+  /**
+   * Whom the members have followed since etcd 0.4 created a second cluster, oldest first. Its messages
+   * have no cluster ID, so a member can follow another cluster's leader, and it reports no event for that.
+   */
+  followings: readonly Following[] = []
+  private createdClusters = 0
+  /** The machine that has just applied an entry, while `followings` are recorded. */
+  private applier: string | null = null
   private readonly machines: readonly MachineConfig[]
   /** The applied index of the member that `current` was read from. A member behind it is outdated. */
   private appliedIndex = 0
@@ -82,6 +98,8 @@ export class Membership {
       this.current = toInitialConfiguration(this.current.members.filter((one) => one !== machine))
       this.history = [this.current]
     }
+    if (kind === 'cluster.created' && !isDiscoveryHost(machine)) this.createdClusters += 1
+    if (this.createdClusters > 1 && kind === 'raft.applied') this.applier = machine
     // The first member of etcd 0.4 reports no `member.added` for itself.
     const mayBeFirst = this.current.clusterId === null && kind === 'raft.applied'
     // After --force-new-cluster, the old leader's exit leaves a member with a newer configuration.
@@ -93,6 +111,7 @@ export class Membership {
 
   /** Call it after each event, when the members' state is consistent. */
   update(core: Core): void {
+    if (this.applier !== null) this.recordFollowing(core, this.applier)
     if (!this.mayHaveChanged) return
     this.mayHaveChanged = false
     const running = listRunningMembers(core).filter(
@@ -113,6 +132,14 @@ export class Membership {
       machine === this.lastElected && view.role === 'leader' && view.lastIndex < this.appliedIndex
     if (view.appliedIndex >= this.appliedIndex || isRewound || !isSameCluster(source))
       this.adopt(view, core.now)
+  }
+
+  private recordFollowing(core: Core, machine: string): void {
+    this.applier = null
+    const leader = this.names.get(listMembersOf(core, [machine])[0]?.view.leader ?? '')
+    const known = this.followings.findLast((one) => one.machine === machine)
+    if (leader === undefined || leader === known?.leader) return
+    this.followings = [...this.followings, { t: core.now, seq: core.seq, machine, leader }]
   }
 
   private adopt({ clusterId, appliedIndex, members: list, detailsOf }: MemberView, now: SimTime) {

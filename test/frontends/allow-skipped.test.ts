@@ -76,6 +76,26 @@ describe.each<[string, Entries]>([
   })
 })
 
+test("a helper in the machine's image counts as installed once it is accepted", () => {
+  const entries = {
+    kv: `${NEEDS_CERTS}\nAfter=certs.service`,
+    certs: 'Type=oneshot\nExecStart=/opt/bin/fetch-certs',
+  }
+  const { failures, warnings } = run(strictly(entries))
+
+  expect(failures).toMatchObject([{ kind: 'system' }])
+  expect(warnings.at(-1)?.message).toContain('add "certs.service"')
+  expect(run(strictly(entries, ['certs.service'])).failures).toEqual([])
+})
+
+test("each shell command in etcd's unit is an item of its own", () => {
+  const kv = `ExecStartPre=/bin/sh -c "touch /a"\nExecStartPre=/bin/sh -c "rm -r /var/lib/kv"\n${ETCD}`
+
+  expect(subjectsOf(strictly({ kv }, ['ExecStartPre=/bin/sh -c touch /a']))).toEqual([
+    'ExecStartPre=/bin/sh -c rm -r /var/lib/kv',
+  ])
+})
+
 test('a service with `podman run` passes', () => {
   expect(run(strictly({ kv: CONTAINER.kv.replace('docker', 'podman') })).failures).toEqual([])
 })

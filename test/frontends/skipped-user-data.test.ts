@@ -60,6 +60,11 @@ test.each([
   ['empties /run', { kv: 'ExecStart=/usr/bin/etcd --data-dir=/run/etcd' }],
   ['empties /tmp', { kv: docker('--net=host -v /tmp/a:/data') }],
   ['empties /run', { kv: `${WRAPPER}\nEnvironment=ETCD_DATA_DIR=/run/etcd` }],
+  ['/etc/fstab', { kv: ETCD, '/etc/fstab': '/dev/a / ext4\ntmpfs /var/lib/kv tmpfs' }],
+  [
+    'docker in a.service',
+    { kv: docker('--net=host -v b:/data'), a: 'ExecStart=/usr/bin/docker volume rm b' },
+  ],
   ['var.mount', { kv: ETCD, '/etc/systemd/system/var.mount': '[Mount]\nWhere=/var' }],
 ])('warns of "%s"', (part, entries) => {
   expect(warningsOf(cloudConfig(entries))).toEqual([expect.stringContaining(part)])
@@ -148,6 +153,8 @@ test.each([
   ['-v /a:/data -v /b:/data/kv:ro', false],
   ['--mount type=bind,src=/a,dst=/data,ro', false],
   ['--mount type=tmpfs,target=/data', false],
+  ['--mount src=a,dst=/data,volume-opt=type=tmpfs', false],
+  ['-v /a:/data --mount type=tmpfs,dst=/data/kv/member', false],
 ])('%s keeps the data directory: %s', (option, keeps) => {
   expect(warningsOf(cloudConfig({ kv: docker(`--net=host ${option}`) }))).toEqual(
     keeps ? [] : [expect.stringContaining('own data directory')],

@@ -17,7 +17,7 @@ const [LAPTOP, PHONE] = [
 
 test.each([
   ['new-cluster-v3-discovery', 3, /a client writes.*timeout/, PHONE],
-  ['add-a-member', 8, 'quorum 3 of 4', PHONE],
+  ['add-a-member', 8, 'needs 3 of 4', PHONE],
   ['first-election', 3, 'request vote', LAPTOP],
   ['one-write', 6, 'proposal', LAPTOP],
   ['one-write', 3, /uncommitted.*append/, PHONE],

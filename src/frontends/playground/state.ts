@@ -126,7 +126,7 @@ const EMPTY_FRAME: Frame = {
   actors: {},
   message: null,
   registry: {},
-  isServiceOff: false,
+  service: 'up',
   isolatedGroups: [],
   partitions: [],
   focus: '',

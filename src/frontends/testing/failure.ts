@@ -33,7 +33,7 @@ import { createFailureReport, type Report } from '../../harness/report/report.ts
 import { listKeyChanges } from '../../harness/report/writes.ts'
 import { findNeeds, THIS_FOLDER, writeNeeds } from '../../harness/run/needs.ts'
 import { evaluateRun, type Run } from '../../harness/run/run.ts'
-import type { Scenario } from '../../harness/scenario/scenario.ts'
+import { DEFAULT_SEED, type Scenario } from '../../harness/scenario/scenario.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { serializeScenario } from '../../harness/scenario/serialize/serialize.ts'
 import type { Decision } from '../../harness/verdict/verdict.ts'
@@ -315,7 +315,7 @@ function formatFailureReport(
     const trace = writeTrace(failed, options, { ...report, failures })
     if (!usesCustomCode(run)) writeScenario(failed, options)
     lines.push(formatPlaygroundLine(trace))
-    lines.push(`Rerun the test in this world: ${rerun}`)
+    lines.push(`Rerun the test: ${rerun}`)
   } catch (writeError) {
     lines.push(`Could not save the run: ${errorMessage(writeError)}`)
   }
@@ -372,9 +372,10 @@ export function createScenarioError(run: Run, { test, scenarioFile, note }: Save
   const lines = serializeTrace(run, { version: packageVersion() })
   const trace = writeOutput(`${baseName}.ndjson`, `${[...lines].join('\n')}\n`)
   const { needs } = run.scenario
-  // The message has the failure and the command anyway.
+  // The message has the failure and the command anyway, and the default seed need not be written.
+  const file = removeYaml(readFileSync(scenarioFile, 'utf8'), ['saved'])
   const yaml = writeNeeds(
-    removeYaml(readFileSync(scenarioFile, 'utf8'), ['saved']),
+    run.seed === DEFAULT_SEED ? removeYaml(file, ['seed']) : file,
     needs && { ...needs, command: undefined },
   )
   const text = yaml.trimEnd().split('\n')
@@ -385,12 +386,11 @@ export function createScenarioError(run: Run, { test, scenarioFile, note }: Save
     ...(text.length > MAX_SCENARIO_LINES ? [] : text.map((line) => `  ${line}`)),
     ...(isOutput(scenarioFile)
       ? [
-          `Copy its folder into your project, and add the file's path to \`examples\`.`,
-          'The file is a copy of the scenario. If you fix the failure by changing a step or a flag in your test, make the same change in the file.',
+          "Keep the failure: copy that file's folder into your project, and add the copy's path to `examples`",
         ]
       : []),
     formatPlaygroundLine(trace),
-    `Rerun the test in this world: ${saveScenarioReplay({ test, scenarioFile }).rerun}`,
+    `Rerun the test: ${saveScenarioReplay({ test, scenarioFile }).rerun}`,
   ].join('\n')
   return new RunFailedError(
     () => run.failures,

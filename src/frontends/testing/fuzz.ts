@@ -29,6 +29,7 @@ import { writeSaved } from '../../harness/files/saved-failure.ts'
 import { findNeeds, requireNeeds, writeNeeds } from '../../harness/run/needs.ts'
 import { evaluateRun, type Run } from '../../harness/run/run.ts'
 import { FUZZ_KINDS, type FuzzKind } from '../../harness/scenario/fuzz-options.ts'
+import { DEFAULT_SEED } from '../../harness/scenario/scenario.ts'
 import { decideVerdict } from '../../harness/verdict/verdict.ts'
 import { type Extensions, extensionsOf, findMainFailure } from '../../search/attempt.ts'
 import { collectCoverage, listCoveragePoints } from '../../search/coverage.ts'
@@ -347,8 +348,12 @@ async function shrinkFailure(
   if (Object.keys(needs).length > 0)
     writeOutput(`${folder}/shrunk.yaml`, writeNeeds(text, { ...needs, command }))
   const shrunk = runSaved(scenarioFile, extensions)
+  // Shrinking may change the seed. The default one is left out of the printed scenario.
+  const reseeded = [`${seed}`, DEFAULT_SEED].includes(shrunk.seed)
+    ? ''
+    : ` with seed ${shrunk.seed}`
   const note = [
-    `Failed in ${label}${isOwnFailure ? '' : `, and shrunk to ${size}`}.`,
+    `Failed in ${label}${isOwnFailure ? '' : `, and shrunk to ${size}${reseeded}`}.`,
     ...(hasGeneratedClients ? [describeNeededClients("faults: { exclude: ['workload'] }")] : []),
   ].join('\n')
   return createScenarioError(shrunk, { test, scenarioFile, note })

@@ -7,6 +7,7 @@ import { type Duration, requireDuration } from '../../base/text/duration.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import type { SimulationOptions } from '../../harness/engine/simulation-options.ts'
 import { injectsFault } from '../../harness/engine/step-effects.ts'
+import { locatePage } from '../../harness/files/package.ts'
 import { reduceBackgroundWork } from '../../harness/files/v8-flags.ts'
 import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
 import type { FaultCounts } from '../../harness/verdict/evidence/faults.ts'
@@ -196,16 +197,27 @@ export async function runSearch<Case, Result extends TestRun>(
   const outcome = tally.hasFaults
     ? `with faults: ${tally.formatFaults()}`
     : 'without generated faults'
+  const { runs, setAsideRuns, exemptions } = tally
+  const counts =
+    setAsideRuns === 0
+      ? ` passed ${kept}${formatCount(runs, 'run')}`
+      : `: ${kept}${runs - setAsideRuns} passed, ${setAsideRuns} set aside, of ${formatCount(runs, 'run')}`
+  const unnamedBugs = Object.keys(tally.knownBugs).filter((name) =>
+    exemptions.every((one) => one.kind !== 'set-aside' || one.bug !== name),
+  )
   const lines = [
-    `etcdsim: "${test.name}" passed ${kept}${formatCount(tally.runs, 'run')} ${outcome} (seed ${seed}).`,
+    `etcdsim: "${test.name}"${counts} ${outcome} (seed ${seed}).`,
     ...tally.formatExemptions(),
+    ...(setAsideRuns === 0
+      ? []
+      : [`What that means: ${locatePage('reference/exemptions.md')}#runs-that-are-set-aside`]),
     ...(allowViolations === true ? ['All built-in invariants were allowed to be violated.'] : []),
     ...(tally.runs === 1 ? (first.exemptions ?? []).map(describeExemption) : []),
     ...tally.formatClients(),
     ...formatUntested(tally.untested),
     ...(skipped > 0 ? [`${skips}.`] : []),
     ...(subject.summarize?.(tally) ?? []),
-    ...Object.keys(tally.knownBugs).map((name) => `It hit the known upstream bug ${name}.`),
+    ...unnamedBugs.map((name) => `It hit the known upstream bug ${name}.`),
   ]
   console.error(lines.join('\n  '))
   const result = toResult(seed, tally, first)

@@ -41,6 +41,7 @@ export function compile(scenario: Scenario, options: CompileOptions = {}): World
     network,
     discovery,
     machines: machines.map((machine) => drawBootTime(machine, seed)),
+    ...(scenario.allowedSkips && { allowedSkips: scenario.allowedSkips.map(({ item }) => item) }),
     ...(scenario.limits === undefined ? {} : { limits: scenario.limits }),
     ...(scenario.credentials === undefined ? {} : { credentials: scenario.credentials }),
     steps: scenario.steps.flatMap(({ at, actions }) => actions.map((action) => ({ at, action }))),

@@ -1,6 +1,7 @@
 // Collects what a run was asked for and does not simulate. There is one warning for each item of
 // `allow-skipped`, which is its subject, however many machines, files and lines it concerns.
 
+import { capitalize } from '../../base/text/capitalize.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
 import { ETCD2_VERSION } from '../../base/version.ts'
@@ -33,6 +34,8 @@ const FILES: readonly (readonly [path: RegExp, omission: Omission])[] = [
 ]
 
 interface Finding extends Omission {
+  /** True if its machine starts a recognized etcd, which may be waiting for just this. */
+  readonly isBesideEtcd?: boolean
   /** The user-data that it is in. The line is 1-based, or 0 if unknown. */
   readonly source?: { readonly file: string; readonly line: number }
 }
@@ -60,14 +63,15 @@ export class NotSimulatedSettings implements WorldSink {
 
   /** The warnings that the scenario has not accepted. It can accept none if no etcd has run. */
   get warnings(): readonly NotSimulatedWarning[] {
-    const allowed = this.hasEtcd ? (this.scenario.allowedSkips ?? []) : []
+    const isListed = (item: string) => this.scenario.allowedSkips?.some((one) => one.item === item)
     return this.items
-      .filter((item) => allowed.every((one) => one.item !== item))
+      .filter((item) => !(this.hasEtcd && isListed(item)))
       .map((item) => {
         const findings = this.findings.filter((one) => one.item === item).sort(byFile)
         const advice = findings[0]?.fix === undefined ? 'To accept that' : 'To accept it instead'
         const accept = ` ${advice}, add ${JSON.stringify(item)} to "allow-skipped" in the scenario.`
-        const message = describe(findings) + (this.hasEtcd ? accept : '')
+        const mayHelp = (this.hasEtcd || findings[0]?.isBesideEtcd) && !isListed(item)
+        const message = describe(findings) + (mayHelp ? accept : '')
         const file = findings[0]?.source?.file
         return { kind: 'not-simulated', subject: item, message, location: null, file }
       })
@@ -154,8 +158,9 @@ function describe(findings: readonly Finding[]): string {
     return `Real etcd may behave differently, because etcdsim does not simulate ${parts.join(' and ')}.`
   const place =
     source === undefined ? '' : `${source.file}${source.line ? `:${source.line}` : ''}: `
+  const subject = parts.join(' and ').replace(/^th(e|at) /, capitalize)
   const files = new Set(findings.flatMap((one) => one.source?.file ?? []))
   const others = [...files].filter((file) => file !== source?.file)
   const also = others.length > 0 ? `, also in ${formatNameList(others)}` : ''
-  return `${place}${parts.join(' and ')} ${parts.length > 1 ? 'are' : 'is'} not simulated${also}. ${fix}.`
+  return `${place}${subject} ${parts.length > 1 ? 'are' : 'is'} not simulated${also}. ${fix}.`
 }

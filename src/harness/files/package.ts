@@ -27,9 +27,11 @@ export function packageVersion(): string {
   return version ?? '0.0.0'
 }
 
-/** Returns the path of the package's troubleshooting page: the shorter of its relative and absolute forms. */
-export function locateTroubleshootingPage(): string {
-  const path = join(PACKAGE_FOLDER, 'docs', 'troubleshooting', 'README.md')
+export const locateTroubleshootingPage = (): string => locatePage('troubleshooting/README.md')
+
+/** Returns the path of a page of the package's documentation: the shorter of its relative and absolute forms. */
+export function locatePage(page: string): string {
+  const path = join(PACKAGE_FOLDER, 'docs', page)
   const near = relative(process.cwd(), path)
   return toPortablePath(near.length < path.length ? near : path)
 }

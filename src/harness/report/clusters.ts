@@ -20,6 +20,7 @@ import { recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
 import { describeDataDir } from './data-dir.ts'
 import { groupByText, type ReportSetting } from './settings.ts'
+import { withShownClusters } from './shown-members.ts'
 
 /** A member list that at least one running member has. */
 export interface ReportCluster {
@@ -72,7 +73,7 @@ export interface ClusterState {
 export const shortId = (id: string): string => (/^[\da-f]{12,}$/.test(id) ? id.slice(0, 6) : id)
 
 export function describeClusters(run: Simulation): ClusterState {
-  const running = run.members()
+  const running = withShownClusters(run, run.members())
   const lists = new Map<string, RunningMember[]>()
   for (const member of running.filter(({ view }) => view.members.length > 0)) {
     const { clusterId, members, detailsOf } = member.view

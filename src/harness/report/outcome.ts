@@ -5,7 +5,6 @@ import { describeMemberRequest } from '../../analysis/render/format-etcdctl.ts'
 import { type ClientCall, formatReturned, nameAccess } from '../../analysis/render/format-http.ts'
 import { truncateValue } from '../../analysis/render/format-rpc.ts'
 import { findClientOperations } from '../../analysis/render/playback/client-operations.ts'
-import { findClusterChanges } from '../../analysis/render/playback/raft-logs.ts'
 import { concludeRequest, isInDoubt } from '../../analysis/requests/conclusion.ts'
 import {
   collectOutcomes,
@@ -33,6 +32,7 @@ import { readKeys } from '../engine/cluster-view.ts'
 import { listActiveMembers, type RunView } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
 import { listErrorExits } from '../verdict/evidence/error-exits.ts'
+import { findLatestClusters, withShownClusters } from './shown-members.ts'
 import { isUncommittedWrite, listKeyChanges } from './writes.ts'
 
 /** What came of a run. Plain JSON data. */
@@ -112,17 +112,9 @@ export function readOutcome(simulation: Simulation): RunOutcome {
   }
 }
 
-const CLUSTER_KINDS = new Set([
-  'cluster.created',
-  'cluster.bootstrapped',
-  'cluster.id-learned',
-  ...JOIN_KINDS,
-])
-
 function listQuorums(run: Simulation) {
   const { connectivity, membership } = run.world
-  const changes = findClusterChanges([...run.eventsOfKind(CLUSTER_KINDS, 'unrepeated')])
-  const ids = new Map(changes.map(({ machine, clusterId }) => [machine, clusterId]))
+  const ids = new Map([...findLatestClusters(run)].map(([name, one]) => [name, one.clusterId]))
   const names = run.scenario.machines.map(({ name }) => name).filter((name) => ids.get(name))
   return [...new Set(names.map((name) => ids.get(name)))].map((id) => {
     const machines = names.filter((name) => ids.get(name) === id)
@@ -206,7 +198,7 @@ function findMemberChange(
 
 /** Groups the running members by their leader. The largest cluster comes first. */
 export const listClusters = (run: RunView): readonly ClusterSummary[] =>
-  groupByLeader(listActiveMembers(run))
+  groupByLeader(withShownClusters(run, listActiveMembers(run)))
 
 function groupByLeader(members: readonly RunningMember[]): readonly ClusterSummary[] {
   const { leader, following, notFollowing } = clusterStatus(members)

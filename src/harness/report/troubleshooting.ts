@@ -36,6 +36,8 @@ export interface Message {
 
 type Symptom = keyof typeof SYMPTOM_HEADINGS
 
+const ELECTIONS = 'The leader changes again and again'
+
 const MAX_MESSAGE_LINKS = 2
 /** After an election, the members need a moment to follow the new leader. */
 const RECENT_US = seconds(1)
@@ -90,15 +92,14 @@ function findTopic(run: RunView, failure: FailureFacts | undefined): Symptom | u
   if (/^(store|command|response)$|^(etcdctl|kv|store|lease)\./.test(kind))
     return 'The cluster works, but has other data than expected'
   const isOfLeader = /^leaders?$|^raft\.became-/.test(kind)
-  return isOfLeader && findReelection(run) ? 'The leader changes again and again' : undefined
+  return isOfLeader && listReelections(run).length > 0 ? ELECTIONS : undefined
 }
 
-/** Returns the latest election, unless it is the first. */
-const findReelection = (run: RunView) =>
+/** Returns the elections after the first. */
+const listReelections = (run: RunView) =>
   recordsOf(run, 'raft.became-leader')
     .filter(({ machine }) => !isDiscoveryHost(machine))
     .slice(1)
-    .at(-1)
 
 /** Returns the heading for the state. An etcd that has exited has its own message instead. */
 function findSymptom(run: RunView): Symptom | undefined {
@@ -114,7 +115,7 @@ function findSymptom(run: RunView): Symptom | undefined {
   const outage = run.world.availability.outages.at(-1)
   if (problems.length === 0) return undefined
   if (isSplit(run)) return 'There are two clusters'
-  const isElection = run.now - (findReelection(run)?.t ?? -Infinity) < RECENT_US
+  const isElection = run.now - (listReelections(run).at(-1)?.t ?? -Infinity) < RECENT_US
   if (has('blocked') || (has('awaits-wal') && !isElection)) return 'A member is slow to apply'
   const isWaiting = !has('not-running') && members.some(({ role }) => role === 'discovering')
   if (outage?.until === null && !isWaiting) return 'There is no leader'
@@ -123,7 +124,8 @@ function findSymptom(run: RunView): Symptom | undefined {
   if (has('not-running')) return undefined
   if (isWaiting) return 'A new cluster waits for ever'
   if (members.every(({ role }) => role !== 'leader')) return 'There is no leader'
-  if (isElection && !has('cut-off')) return 'The leader changes again and again'
+  // One change of leader is no symptom.
+  if (isElection && !has('cut-off')) return listReelections(run).length > 1 ? ELECTIONS : undefined
   if (has('no-leader', 'lagging', 'cut-off')) return 'A member has no leader while the others work'
   return has('not-started', 'unclaimed', 'starting', 'learner') ? 'A member never joins' : undefined
 }

@@ -285,3 +285,6 @@ export interface ResponseAssertion {
    */
   readonly value?: TextMatcher | null
 }
+
+/** The seed of a scenario that names none. */
+export const DEFAULT_SEED = '1'

@@ -99,8 +99,9 @@ export function listVolumes(options: readonly Option[]): readonly Volume[] {
     const field = (...keys: string[]) => keys.map((key) => fields.get(key)).find(Boolean)
     const source = field('source', 'src', 'volume')
     const isReadOnly = ['true', '1'].includes(field('readonly', 'ro') ?? '')
+    const isInMemory = /\btype=tmpfs\b/.test(value)
     const inside = field('target', 'dst', 'destination') ?? ''
-    return { inside, source, isPersistent: source !== undefined && !isReadOnly }
+    return { inside, source, isPersistent: source !== undefined && !isReadOnly && !isInMemory }
   })
   return [...short, ...long].filter(({ inside }) => inside.startsWith('/'))
 }

@@ -14,6 +14,7 @@ import {
   valuesOf,
 } from './container-options.ts'
 import type { Omission } from './omission.ts'
+import { isWithin } from './paths.ts'
 
 /** The unit settings that affect how a command runs. */
 interface CommandContext {
@@ -147,7 +148,11 @@ function toContainer(spec: ContainerSpec, files: Files, mapsToHost: boolean): Et
   const configFile = files.get(readSetting('config-file', command.args, command.environment) ?? '')
   const setting = (flag: string) => readEffectiveSetting(flag, flags, environment, configFile)
   const dataDir = setting('data-dir') ?? ''
-  const isKept = findVolume(listVolumes(options), dataDir)?.isPersistent === true
+  const volumes = listVolumes(options)
+  const isKept = [
+    findVolume(volumes, dataDir),
+    ...volumes.filter(({ inside }) => isWithin(inside, `${dataDir}/member`)),
+  ].every((volume) => volume?.isPersistent === true)
   // The ports in a configuration file are not rewritten.
   const ports = listPublishedPorts(options).filter(
     ({ inside, host, isLoopback }) => !isLoopback && (configFile === undefined || inside === host),

@@ -92,6 +92,8 @@ export function matchInterference(etcdUnits: Units, files: Files): (command: Com
   const unitFiles = etcdUnits.flatMap(({ name }) => [name, `${name}.d`])
   const unitNames = etcdUnits.flatMap(({ name }) => [name, name.replace('.service', '')])
   const containers = options.match(/(?<=--name[= ])\S+/g) ?? []
+  // A data directory in a named volume begins with that name.
+  const volumes = dataDirs.flatMap((directory) => directory.split('/')[0] || [])
   const isOwn = (path: string) =>
     dataDirs.some((directory) => overlaps(path, directory)) ||
     ownFiles.some((file) => canMean(path, file)) ||
@@ -102,6 +104,7 @@ export function matchInterference(etcdUnits: Units, files: Files): (command: Com
       STARTS_ETCD.test(text) ||
       KILLS_ETCD.test(text) ||
       listHostPaths(command, files).some(isOwn) ||
+      hasCall(text, /(docker|podman) volume (rm|remove) .*/g, volumes) ||
       hasCall(text, /systemctl .*(start|stop|kill|mask|able) .*/g, unitNames) ||
       hasCall(text, /(docker|podman)( container)? (restart|stop|kill|rm|pause) .*/g, containers)
     )

@@ -1,3 +1,5 @@
+import type { Command } from '../systemd/commands.ts'
+
 /** Something that could affect etcd on a real machine, and is not simulated. */
 export interface Omission {
   /** The item of `allow-skipped` that accepts it, such as `certs.service` or `ProtectSystem`. */
@@ -7,3 +9,20 @@ export interface Omission {
   /** How to do without it, in sentences without the last full stop. Absent if it can only be accepted. */
   readonly fix?: string
 }
+
+/** The programs that run a command which their arguments give. */
+export const WRAPPERS = [
+  'sh',
+  'bash',
+  'env',
+  'nice',
+  'ionice',
+  'chrt',
+  'taskset',
+  'numactl',
+  'nohup',
+]
+
+/** Returns the item of a command in etcd's unit. That of a wrapper has its arguments, or it would accept any command. */
+export const itemOfCommand = (key: string, { path, program, args }: Command): string =>
+  `${key}=${[path, ...(WRAPPERS.includes(program) ? args : [])].join(' ')}`

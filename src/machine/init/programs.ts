@@ -6,6 +6,7 @@ import type { Command } from '../systemd/commands.ts'
 import type { UnitDefinition } from '../systemd/unit.ts'
 import { parseTimeSpan } from '../systemd/words.ts'
 import { toEtcdCommand } from './etcd-command.ts'
+import { itemOfCommand } from './omission.ts'
 import { STUB_PROGRAM, type StubOptions } from './stub-program.ts'
 
 interface LaunchContext {
@@ -34,7 +35,14 @@ export function startProgram(
   const { program, args, environment: env } = command
   const { type } = unit
   const options = { args, env, ...visible }
-  const end = decideStubExit(command, type, files)
+  // A program that the scenario accepts may be part of the machine's image.
+  const items = [
+    unit.name,
+    ...['ExecStart', 'ExecStartPre'].map((key) => itemOfCommand(key, command)),
+  ]
+  const exists =
+    executableExists(command.path, files) || items.some((one) => system.allowsSkipped(one))
+  const end = exists ? decideStubExit(command, type) : { code: EXIT_EXEC, inUs: 0 }
   const stub: StubOptions = { ...options, notifiesReady: type === 'notify' && end === null, end }
   return system.spawn(STEP_CLIENTS.has(program) ? STUB_PROGRAM.name : program, program, stub)
 }
@@ -48,12 +56,7 @@ const EXIT_EXEC = 203
 /**
  * Decides how a stubbed program exits. Oneshot services succeed immediately; others keep running.
  */
-function decideStubExit(
-  { path, program, args }: Command,
-  type: string,
-  files: ReadonlyMap<string, string>,
-): StubOptions['end'] {
-  if (!executableExists(path, files)) return { code: EXIT_EXEC, inUs: 0 }
+function decideStubExit({ program, args }: Command, type: string): StubOptions['end'] {
   if (program === 'false') return { code: 1, inUs: 0 }
   if (program === 'sleep') {
     const inUs = parseTimeSpan(args[0] ?? '') ?? 0

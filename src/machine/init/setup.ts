@@ -10,6 +10,7 @@ import { loadIgnitionConfig, presetUnits } from '../ignition/run.ts'
 import { type Command, expandCommand } from '../systemd/commands.ts'
 import { listConfiguredUnits, loadUnit, type UnitDefinition } from '../systemd/unit.ts'
 import { type EtcdCommand, toEtcdCommand } from './etcd-command.ts'
+import { WRAPPERS } from './omission.ts'
 
 interface Setup {
   readonly commands: readonly EtcdCommand[]
@@ -70,9 +71,6 @@ export const listUnitEtcds = (unit: UnitDefinition, files: Files): readonly Etcd
   listMainCommands(unit, files).flatMap(
     (one) => toEtcdCommand(one, withOptionalFiles(unit), files) ?? [],
   )
-
-/** The programs that run a command which their arguments give. */
-const WRAPPERS = ['sh', 'bash', 'env', 'nice', 'ionice', 'chrt', 'taskset', 'numactl', 'nohup']
 
 /** Looks at the first word of each simple command, after options, numbers, assignments and `exec`. */
 function startsEtcdIndirectly({ program, args }: Command): boolean {

@@ -26,8 +26,8 @@ import {
   STARTS_ETCD,
   withScripts,
 } from './interference.ts'
-import type { Omission } from './omission.ts'
-import { findVolatileParent, isWithin, listPaths } from './paths.ts'
+import { itemOfCommand, type Omission } from './omission.ts'
+import { findVolatileParent, isWithin, listPaths, overlaps } from './paths.ts'
 import {
   listMainCommands,
   listUnitEtcds,
@@ -42,6 +42,8 @@ type Units = readonly UnitDefinition[]
 interface Skipped extends Omission {
   /** 1-based line of the user-data; 0 if unknown, as in an encoded file. */
   readonly line: number
+  /** True if the machine starts a recognized etcd. */
+  readonly isBesideEtcd?: boolean
 }
 
 /** The directives that are simulated, or that concern only logs, resources and privileges. */
@@ -125,14 +127,17 @@ export function findSkipped(machine: ConfigFilesWritten): readonly Skipped[] {
     fix: FOR_HELPER,
     line,
   }))
-  return [...ofKeys, ...ofUnits, ...ofFiles, ...ofDataDirs]
+  return [...ofKeys, ...ofUnits, ...ofFiles, ...ofDataDirs].map((one) => ({
+    ...one,
+    isBesideEtcd: hasEtcd,
+  }))
 }
 
 /** A simulated disk keeps every directory, so a real machine may lose data that a simulated one has. */
 export function examineDataDir(directory: string): readonly Omission[] {
   const parent = findVolatileParent(directory)
   if (parent === undefined) return []
-  const what = `A reboot empties ${parent}, and so loses the data directory ${directory}. That`
+  const what = `that a reboot empties ${parent}, and so loses the data directory ${directory},`
   return [{ item: directory, what, fix: 'Keep the data on a disk, such as in /var/lib/etcd' }]
 }
 
@@ -206,17 +211,17 @@ function examine(
   const isRun = key === 'ExecStart' || key === 'ExecStartPre'
   return commands.flatMap((command) => {
     const { path, program, args } = command
-    const item = `${key}=${path}`
+    const item = itemOfCommand(key, command)
     const what = `${item} in ${unit.name}`
     const fix = key === 'ExecStart' ? FOR_LAUNCHER : FOR_HELPER
     if (files.has(path) || files.has(`/usr/local/bin/${path}`))
-      return { item, what: `The script ${what}`, fix }
+      return { item, what: `the script ${what}`, fix }
     const lenient = withOptionalFiles(unit)
     const container = unwrapEtcdContainer(command, lenient, files)
     if (key === 'ExecStart' && toEtcdCommand(command, lenient, files) !== undefined)
       return (container?.skipped ?? []).map((one) => ({
         ...one,
-        what: `The container's ${one.what} in ${unit.name}`,
+        what: `the container's ${one.what} in ${unit.name}`,
       }))
     // The main command follows this container, and is examined in its place.
     const isFollowed =
@@ -255,9 +260,14 @@ function examineFiles(
   )
   const dataDirs = listDataDirs(related, files)
   const findFix = (path: string, content: string): string | undefined => {
-    if (path.endsWith('.mount')) {
-      const target = /^\s*Where=(\S+)/m.exec(content)?.[1]
-      return target && dataDirs.some((one) => isWithin(one, target)) ? REMOVE : undefined
+    if (path.endsWith('.mount') || path === '/etc/fstab') {
+      const mountPoint = path.endsWith('.mount') ? /^\s*Where=(\S+)/gm : /^[^#\s]+[ \t]+(\/\S+)/gm
+      const holdsData = [...content.matchAll(mountPoint)].some(([, target = '']) =>
+        dataDirs.some((one) => overlaps(target, one)),
+      )
+      return holdsData
+        ? 'A simulated machine has one disk, which keeps its data. Remove the mount'
+        : undefined
     }
     if (/\/tmpfiles\.d\/[^/]+\.conf$/.test(path))
       return removesFilesOf(content, dataDirs)

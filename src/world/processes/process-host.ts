@@ -292,6 +292,10 @@ export class ProcessHost implements InitSystem, ToolSystem {
     )
   }
 
+  allowsSkipped(item: string): boolean {
+    return this.core.worldConfig.allowedSkips?.includes(item) === true
+  }
+
   spawn(
     program: string,
     source: string,

@@ -27,7 +27,7 @@ test('the command that reruns a test keeps its loader', () => {
   expect(identifyTest(undefined).command).toMatch(/^NODE_OPTIONS='--import tsx' npx vitest run /)
 })
 
-test('a summary says whose seed it gives, and what was checked in the runs that were set aside', () => {
+test('a summary says whose seed it gives, and counts the runs that were set aside', () => {
   const tally = new SearchTally()
   const cause = { at: 0, text: 'm1 crashed' }
   const exemptions = [{ kind: 'set-aside', bug: 'registered-but-never-started', cause }] as const
@@ -35,6 +35,6 @@ test('a summary says whose seed it gives, and what was checked in the runs that 
 
   expect(tally.formatExemptions()).toEqual([
     '2 runs set aside for the known upstream bug registered-but-never-started (the first has the seed 5).',
-    expect.stringContaining('Your properties were checked in those runs too.'),
   ])
+  expect(tally.setAsideRuns).toBe(2)
 })

@@ -6,14 +6,16 @@ import { findCurrentAt } from '../../../base/sorted.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { Outage } from '../../../world/availability.ts'
-import type { Configuration } from '../../../world/membership.ts'
+import type { Configuration, Following } from '../../../world/membership.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { SimulatedWorld } from '../../../world/world.ts'
+import { findClusterChanges } from './raft-logs.ts'
 
 /** What the world has recorded about the cluster that it follows, oldest first. */
 export interface ClusterHistory {
   readonly configurations: readonly Configuration[]
   readonly outages: readonly Outage[]
+  readonly followings: readonly Following[]
 }
 
 /** The history is empty without a world, as for a saved trace that cannot be run again. */
@@ -22,6 +24,7 @@ export const readClusterHistory = (
 ): ClusterHistory => ({
   configurations: world?.membership.history ?? [],
   outages: world?.availability.outages ?? [],
+  followings: world?.membership.followings ?? [],
 })
 
 interface Change {
@@ -31,10 +34,27 @@ interface Change {
 
 /** Returns a key event for each change, at the last event of its instant. */
 export function findClusterEvents(events: readonly TraceRecord[], history: ClusterHistory) {
-  return [...listMemberChanges(history), ...listQuorumChanges(history)].map(({ t, text }) => {
+  const changes = [
+    ...listMemberChanges(history),
+    ...listCrossings(events, history),
+    ...listQuorumChanges(history),
+  ]
+  return changes.map(({ t, text }) => {
     const seq = events.findLast((one) => one.t <= t)?.seq ?? 0
     return { seq, endSeq: seq, t, machine: null, text, shownAs: 'step', isOfCluster: true } as const
   })
+}
+
+function listCrossings(events: readonly TraceRecord[], { followings }: ClusterHistory) {
+  const changes = followings.length > 0 ? findClusterChanges(events, followings) : []
+  return followings
+    .filter(({ seq }) => changes.some((one) => one.seq === seq && one.leader !== undefined))
+    .map(
+      ({ t, machine, leader }): Change => ({
+        t,
+        text: `${machine} now follows ${leader}, and so moves to the cluster of ${leader}.`,
+      }),
+    )
 }
 
 function listMemberChanges({ configurations }: ClusterHistory): readonly Change[] {

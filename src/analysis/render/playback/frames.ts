@@ -91,7 +91,7 @@ function replaceLast(frames: Frame[], frame: Frame): Frame {
 }
 
 function createFrame(
-  { t, actors, message, registry, isServiceOff, partitions }: Scene,
+  { t, actors, message, registry, service, partitions }: Scene,
   seq: number,
   acting: string,
   isolatedGroups: Frame['isolatedGroups'],
@@ -104,7 +104,7 @@ function createFrame(
     actors,
     message,
     registry,
-    isServiceOff,
+    service,
     partitions,
     isolatedGroups,
     focus: requester in actors ? requester : acting,
@@ -112,7 +112,7 @@ function createFrame(
 }
 
 function canMergeFrames(last: Frame, next: Frame): boolean {
-  if (last.partitions !== next.partitions || last.isServiceOff !== next.isServiceOff) return false
+  if (last.partitions !== next.partitions || last.service !== next.service) return false
   const isSameMessage =
     last.message === next.message ||
     (last.t === next.t &&

@@ -17,8 +17,9 @@ import {
   isPowerCut,
   isRequestAction,
 } from '../../../world/actions/action-properties.ts'
+import { isByOperator } from '../../../world/actions/member-changes.ts'
 import { DISCOVERY_HOSTS, isDiscoveryHost } from '../../../world/host-roles.ts'
-import { isEtcd } from '../../../world/processes/is-etcd.ts'
+import { isEtcd, PANIC_CODE } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { findEtcdError } from '../../health/etcd-error.ts'
 import { Learners } from '../../health/learners.ts'
@@ -26,6 +27,7 @@ import { concludeExit, concludeRequest, isInDoubt } from '../../requests/conclus
 import {
   collectOutcomes,
   createRepetitionFilter,
+  hasSucceeded,
   type RequestOutcome,
 } from '../../requests/outcome.ts'
 import { formatAction, formatHealedFault } from '../format-action.ts'
@@ -49,6 +51,7 @@ import {
 import { findLeaseChanges } from '../lease-changes.ts'
 import { type Campaign, describeFailedCampaign, recordRefusal, recordRequest } from './campaigns.ts'
 import { type ClusterHistory, findClusterEvents, readClusterHistory } from './cluster-events.ts'
+import { describeOneWay, type OneWay } from './one-way.ts'
 import { type RegistryRow, RegistryTracker } from './registry-state.ts'
 
 /** An event that changes the course of a run, with a one-sentence description. */
@@ -94,6 +97,10 @@ interface ScanState {
   readonly roles: Map<string, string>
   /** The machines that have had a Raft role at any time. */
   readonly everMembers: Set<string>
+  /** The machines whose running etcd has applied its own removal, at its start or later. */
+  readonly removed: Map<string, 'at-start' | 'later'>
+  /** The one-way cuts that the latest event has begun or ended, with those just before it. */
+  cuts: { readonly t: SimTime; readonly isHealed: boolean; readonly all: readonly OneWay[] } | null
   /** Sentences already emitted since the last action. */
   readonly emitted: Set<string>
   readonly outcomes: ReadonlyMap<string, RequestOutcome>
@@ -130,6 +137,8 @@ export function findKeyEvents(
     leaders: new Map(),
     roles: new Map(),
     everMembers: new Set(),
+    removed: new Map(),
+    cuts: null,
     emitted: new Set(),
     outcomes: collectOutcomes(events),
     sent: new Map(),
@@ -172,7 +181,9 @@ export function findKeyEvents(
     const cause = describeElectionEvent(recorded)
     if (cause !== undefined) keyEvents.push({ ...own, text: cause, shownAs: 'cause' })
     const change = roleIn(recorded, state)
-    const text = describeKeyEvent(state, recorded)
+    trackRemoval(state, recorded, keyEvents)
+    const sentence = describeKeyEvent(state, recorded)
+    const text = sentence && (mergeCuts(state, recorded, keyEvents) ?? sentence)
     if (since && campaign !== state.campaigns.get(machine ?? '') && t - since.t >= SLOW_CAMPAIGN_US)
       keyEvents.push(toKeyEvent(campaign, t - since.t))
     const isLeaderChange = change.role === 'leader' || change.role === 'former-leader'
@@ -180,6 +191,8 @@ export function findKeyEvents(
     state.emitted.add(text)
     const id = isResult && 'id' in event ? String(event.id) : ''
     const outcome = state.outcomes.get(id)
+    // The step's own caption has the request, and the change of members its result.
+    if (outcome && isByOperator(outcome.action) && hasSucceeded(outcome)) continue
     const doubt = outcome && isMemberChangeInDoubt(outcome) && { mayChangeMembers: true }
     const sent = isPrompt(outcome) ? state.sent.get(id) : undefined
     const begin = (event.kind === 'raft.became-leader' ? since : sent) ?? recorded
@@ -189,6 +202,33 @@ export function findKeyEvents(
   for (const campaign of state.campaigns.values()) keyEvents.push(toKeyEvent(campaign))
   keyEvents.push(...findClusterEvents([...events], history))
   return keyEvents.sort((a, b) => a.seq - b.seq)
+}
+
+/** A removed member that restarts is a follower only until it has read its log, so that gets no caption. */
+function trackRemoval(state: ScanState, record: TraceRecord, keyEvents: KeyEvent[]): void {
+  const { t, machine, event } = record
+  if (machine === null) return
+  const isOwn = 'peerId' in event && 'memberId' in event && event.peerId === event.memberId
+  if (event.kind === 'etcd.configured' || (event.kind === 'member.added' && isOwn))
+    state.removed.delete(machine)
+  if (event.kind !== 'member.removed' || !isOwn) return
+  const last = keyEvents.at(-1)
+  const isAtStart = last?.role === 'follower' && last.machine === machine && last.t === t
+  if (isAtStart) keyEvents.pop()
+  state.removed.set(machine, isAtStart ? 'at-start' : 'later')
+}
+
+/** A step cuts each of its links by an action of its own. Returns one text for all, in place of the last. */
+function mergeCuts(state: ScanState, { t, event }: TraceRecord, keyEvents: KeyEvent[]) {
+  const before = state.cuts
+  state.cuts = null
+  if (event.kind !== 'action.applied' && event.kind !== 'fault.healed') return undefined
+  const [{ action }, isHealed] = [event, event.kind === 'fault.healed']
+  if (action.kind !== 'partition-oneway') return undefined
+  const continues = before?.t === t && before.isHealed === isHealed
+  if (continues) keyEvents.pop()
+  state.cuts = { t, isHealed, all: [...(continues ? before.all : []), action] }
+  return describeOneWay(state.cuts.all, isHealed)
 }
 
 /** A campaign that lasts this long has a caption at its first attempt, however it ends. */
@@ -352,6 +392,9 @@ function describeMemberEvent(
     case 'process.exited': {
       if (!isEtcd(event.program)) return undefined
       state.campaigns.delete(machine)
+      const removal = state.removed.get(machine)
+      if (removal !== undefined && event.code !== null && event.code !== PANIC_CODE)
+        return `etcd on ${machine} ${removal === 'at-start' ? 'restarts, and exits' : 'exits,'} because it was removed.`
       if (!event.code) return undefined
       return describeExit(state, machine, event.code)
     }
@@ -479,7 +522,9 @@ function handleAction(state: ScanState, action: AppliedAction): string | undefin
     const ended = endFaults(state, ({ id }) => action.id === undefined || id === action.id)
     if (ended.length === 0) return undefined
     if (action.id === undefined) return 'All faults are healed.'
-    return [...new Set(ended.map(describeHealing))].join(' ')
+    const cuts = ended.filter((fault) => fault.kind === 'partition-oneway')
+    const others = ended.filter(({ kind }) => kind !== 'partition-oneway').map(describeHealing)
+    return [...new Set(others), ...(cuts.length > 0 ? [describeOneWay(cuts, true)] : [])].join(' ')
   }
   const isShown = hasEffect(state, action)
   if (action.kind === 'discovery') endFaults(state, ({ kind }) => kind === 'discovery')
@@ -506,9 +551,13 @@ function hasEffect({ isOn, faults }: ScanState, action: AppliedAction): boolean 
  */
 const withoutId = ({ id: _, ...fault }: Fault): Fault => fault
 
+const SERVICE_IS_BACK = 'The discovery service is available again.'
+
 function describeHealing(fault: Fault): string {
   if (isPowerCut(fault)) return `${fault.machine} is powered on again.`
   if (fault.kind === 'pause') return `${fault.machine} resumes.`
+  if (fault.kind === 'discovery') return SERVICE_IS_BACK
+  if (fault.kind === 'partition-oneway') return describeOneWay([fault], true)
   if (fault.kind !== 'partition') return toSentence(formatHealedFault(withoutId(fault)))
   const [first = [], second = [], third] = fault.groups
   if (first.length === 1 && second.length > 1 && third === undefined)
@@ -545,13 +594,12 @@ function describeAction(action: AppliedAction): string {
     case 'start':
       return `${action.program} is started on ${action.machine}.`
     case 'partition-oneway':
-      return `Packets from ${action.from} to ${action.to} are dropped${formatDurationSuffix(action.durationUs)}.`.replace(
-        '*',
-        'all other hosts',
-      )
+      return describeOneWay([action], false)
+    case 'remove-member':
+      return `A client asks to remove ${action.machine}.`
     case 'discovery':
       return action.state === 'up'
-        ? 'The discovery service is available again.'
+        ? SERVICE_IS_BACK
         : `The discovery service is unavailable${formatDurationSuffix(action.durationUs)}.`
     case 'partition': {
       const [first = [], second = []] = action.groups

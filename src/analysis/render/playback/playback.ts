@@ -26,7 +26,7 @@ import { type ClusterHistory, readClusterHistory } from './cluster-events.ts'
 import { buildFrames, buildLane, type Frame, type LaneSegment } from './frames.ts'
 import { findKeyEvents, type KeyEvent } from './key-events.ts'
 import type { PlaybackMachine } from './messages.ts'
-import { addRaftFrames, keepShown } from './raft-frames.ts'
+import { addRaftFrames, keepShown, markStoppedMembers } from './raft-frames.ts'
 import { type ClusterChange, findClusterChanges } from './raft-logs.ts'
 import { findCauses } from './raft-state.ts'
 import { createSteps, type PlaybackStep } from './steps.ts'
@@ -147,7 +147,8 @@ export function createPlayback(source: PlaybackSource): Playback {
   const raft = hasMember || captions.some(({ show }) => show) ? source.raft : undefined
   const { stops, frames } = createSteps({
     captions,
-    frames: raft === undefined ? traced : addRaftFrames(traced, raft, all),
+    frames:
+      raft === undefined ? traced : markStoppedMembers(addRaftFrames(traced, raft, all), raft),
     events: all,
     changedSeq: changedSeq ?? Number.POSITIVE_INFINITY,
     narrationEndSeq,
@@ -180,7 +181,7 @@ export function createPlayback(source: PlaybackSource): Playback {
         ? null
         : {
             ...keepShown(raft, frames),
-            clusterChanges: findClusterChanges(all),
+            clusterChanges: findClusterChanges(all, history.followings),
             stepMessages: stops.map(({ last, endSeq, isCollapsed }) => {
               const frame = frames[last]
               const machine = all.find(({ seq }) => seq === endSeq)?.machine ?? frame?.focus

@@ -7,6 +7,7 @@ import type { ObservedMember, RaftHistory } from '../../../world/raft-history.ts
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { Frame } from './frames.ts'
 import { isInFlight, isPeriodic, memberAt } from './raft-state.ts'
+import type { Participant } from './scene.ts'
 
 /** A time at which a frame is added, and the reason for the frame. */
 type Instant = Pick<Frame, 't' | 'source'>
@@ -97,4 +98,26 @@ export function keepShown(history: RaftHistory, frames: readonly Frame[]): RaftH
     return isInFlight(message, frames[next]?.t ?? -1)
   })
   return { members: Object.fromEntries(members), messages, until: history.until }
+}
+
+const STOPPED: Participant = { state: 'running', phase: 'stopped', status: 'stopped', term: null }
+
+/** Marks the members whose Raft has stopped while their etcd runs on. The trace has no event for that. */
+export function markStoppedMembers(frames: readonly Frame[], history: RaftHistory): Frame[] {
+  /** When each machine last became a member. An older observation is of its former process. */
+  const memberSince = new Map<string, SimTime>()
+  return frames.map((frame) => {
+    const stopped = Object.entries(frame.actors).flatMap(([name, { term }]) => {
+      if (term === null) {
+        memberSince.delete(name)
+        return []
+      }
+      const since = memberSince.get(name) ?? frame.t
+      memberSince.set(name, since)
+      const member = memberAt(history, name, frame)
+      return member?.isRunning === false && member.t > since ? [[name, STOPPED] as const] : []
+    })
+    if (stopped.length === 0) return frame
+    return { ...frame, actors: { ...frame.actors, ...Object.fromEntries(stopped) } }
+  })
 }

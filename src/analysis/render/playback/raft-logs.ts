@@ -1,6 +1,7 @@
 // Selects what the Raft view shows of the members' logs in a frame: which members share a log, and
 // which of its entries get a column.
 
+import type { Following } from '../../../world/membership.ts'
 import type { ObservedMember } from '../../../world/raft-history.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 
@@ -12,21 +13,48 @@ export interface ClusterChange {
   readonly seq: number
   readonly machine: string
   readonly clusterId: string
+  /** The machine whose leader it has followed out of its former cluster, if that is the change. */
+  readonly leader?: string
 }
 
-export function findClusterChanges(events: readonly TraceRecord[]): readonly ClusterChange[] {
-  const current = new Map<string, string>()
-  return events.flatMap(({ seq, machine, event }) => {
-    if (machine === null || !('clusterId' in event) || !OWN_CLUSTER_EVENTS.test(event.kind))
-      return []
-    const { clusterId } = event
-    if (current.get(machine) === clusterId) return []
-    current.set(machine, clusterId)
-    return [{ seq, machine, clusterId }]
+/** The kinds of event that say in which cluster a member's data began. */
+export const ORIGIN_KINDS: ReadonlySet<string> = new Set([
+  'cluster.created',
+  'cluster.bootstrapped',
+  'cluster.id-learned',
+  'raft.became-follower',
+  'raft.became-pre-candidate',
+  'raft.became-candidate',
+  'raft.became-leader',
+])
+
+/**
+ * Says which cluster each machine is in, for every picture and report. A machine is in the cluster in
+ * which its data began, until it follows a leader of another one. A partition, a stale leader or a
+ * power loss changes nothing.
+ */
+export function findClusterChanges(
+  events: Iterable<TraceRecord>,
+  followings: readonly Following[],
+): readonly ClusterChange[] {
+  const origins = new Map<string, string>()
+  const begun = [...events].flatMap(({ seq, machine, event }) => {
+    if (machine === null || !('clusterId' in event) || !ORIGIN_KINDS.has(event.kind)) return []
+    if (origins.get(machine) === event.clusterId) return []
+    origins.set(machine, event.clusterId)
+    return { seq, machine, clusterId: event.clusterId }
   })
+  const current = new Map<string, string>()
+  return [...begun, ...followings]
+    .sort((a, b) => a.seq - b.seq)
+    .flatMap((one): ClusterChange | [] => {
+      const own = current.get(one.machine)
+      const clusterId = 'leader' in one ? own && current.get(one.leader) : one.clusterId
+      if (clusterId === undefined || clusterId === own) return []
+      current.set(one.machine, clusterId)
+      return { ...one, clusterId }
+    })
 }
-
-const OWN_CLUSTER_EVENTS = /^cluster\.(created|bootstrapped|id-learned)$|^raft\.became-/
 
 const NO_CLUSTER = 'no cluster'
 

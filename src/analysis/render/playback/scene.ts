@@ -1,7 +1,7 @@
 import type { SimTime } from '../../../base/time.ts'
 import { readCommand } from '../../../etcd/etcdctl/command-line.ts'
 import type { EtcdctlEvent } from '../../../etcd/etcdctl/event.ts'
-import { DISCOVERY_HOST, isDiscoveryHost } from '../../../world/host-roles.ts'
+import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { Learners } from '../../health/learners.ts'
@@ -10,6 +10,7 @@ import { classifyExchange } from '../format-http.ts'
 import { MessageTracker, type PlaybackMachine, type PlaybackMessage } from './messages.ts'
 import { type ActivePartition, updatePartitions } from './partitions.ts'
 import { type RegistryRow, RegistryTracker } from './registry-state.ts'
+import { type ServiceState, ServiceTracker } from './service-state.ts'
 
 /** Determines the line style of a machine, both in the diagram and on the timeline. */
 export type ParticipantState =
@@ -35,6 +36,8 @@ type ParticipantPhase =
   | 'joining'
   | 'proxy'
   | 'standby'
+  /** etcd 0.4 runs on, but its Raft has stopped. */
+  | 'stopped'
   /** The machine runs only clients. */
   | 'client'
   /** A client waits for or holds a lock or an election. */
@@ -69,8 +72,7 @@ export interface Scene {
   readonly message: PlaybackMessage | null
   /** The discovery registry, by key. */
   readonly registry: Readonly<Record<string, RegistryRow>>
-  /** True while the host at the discovery URL has lost power or is shut down. */
-  readonly isServiceOff: boolean
+  readonly service: ServiceState
   readonly partitions: readonly ActivePartition[]
 }
 
@@ -81,24 +83,21 @@ const OFF: Participant = { state: 'off', phase: 'powered-off', status: 'off', te
 /** A message is hidden once the scene changes more than this long after it. */
 const STALE_US = 100_000
 
-const IS_OFF_AFTER: Partial<Record<TraceRecord['event']['kind'], boolean>> = {
-  'machine.crashed': true,
-  'machine.powered-off': true,
-  'machine.powered-on': false,
-}
-
 /** Unlike the state `off`, this excludes a machine that is paused or whose etcd has exited. */
 export const isPoweredOff = (actor: Participant | undefined): boolean =>
   actor?.phase === 'powered-off'
 
 /** Returns true from the time that a machine is powered on until its etcd has a role or exits. */
 export const isStarting = ({ state, phase }: Participant): boolean =>
-  state === 'running' ? !['proxy', 'standby', 'client'].includes(phase) : phase === 'booting'
+  state === 'running'
+    ? !['proxy', 'standby', 'stopped', 'client'].includes(phase)
+    : phase === 'booting'
 
 /** Folds trace events into scenes. */
 export class SceneBuilder {
   private readonly messages: MessageTracker
   private readonly registryTracker = new RegistryTracker()
+  private readonly serviceTracker = new ServiceTracker()
   private readonly learners = new Learners()
   /** The state of each paused machine before the pause. */
   private readonly paused = new Map<string, Participant>()
@@ -114,7 +113,7 @@ export class SceneBuilder {
   /** Returns the scene before the first event, with all machines off. */
   static first(machines: readonly PlaybackMachine[]): Scene {
     const actors = Object.fromEntries(machines.map(({ name }) => [name, OFF]))
-    return { t: 0, actors, message: null, registry: {}, isServiceOff: false, partitions: [] }
+    return { t: 0, actors, message: null, registry: {}, service: 'up', partitions: [] }
   }
 
   /** Returns the scene after an event, or the same object if nothing visible changed. */
@@ -130,12 +129,11 @@ export class SceneBuilder {
       actor && machine !== null ? this.updateWithBlockage(machine, actor, recorded) : actor
     const registry = this.registryTracker.next(before.registry, recorded)
     const partitions = updatePartitions(before.partitions, recorded.event)
-    const isServiceOff =
-      (machine === DISCOVERY_HOST ? IS_OFF_AFTER[event.kind] : undefined) ?? before.isServiceOff
+    const service = this.serviceTracker.next(recorded)
     const isSame =
       updated === actor &&
       registry === before.registry &&
-      isServiceOff === before.isServiceOff &&
+      service === before.service &&
       partitions === before.partitions
     if (isSame && message === undefined) return before
     // A machine that becomes the leader is no longer trying the peer that it failed to reach.
@@ -148,7 +146,7 @@ export class SceneBuilder {
       machine === null || updated === undefined || updated === actor
         ? before.actors
         : { ...before.actors, [machine]: updated }
-    return { t, actors, registry, isServiceOff, partitions, message: message ?? kept }
+    return { t, actors, registry, service, partitions, message: message ?? kept }
   }
 
   /** Updates a participant, and keeps the mark of a blocked backend on a member whose role changes. */

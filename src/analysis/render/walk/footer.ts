@@ -29,14 +29,13 @@ export function renderFooter(
       indent: INDENT,
       text: `${summary.fingerprint} after ${formatTime(summary.endedAt, summary.endedAt)}`,
     }),
-    ...renderNextCommands(layout, summary),
+    ...renderNextCommands(summary.next),
   ]
 }
 
-export const renderNextCommands = (layout: LineLayout, { next }: WalkSummary): readonly string[] =>
-  next.flatMap((text, position) =>
-    wrapText(layout, { first: position === 0 ? ' try next' : '', indent: INDENT, text }),
-  )
+/** A command is never wrapped, so that it can be pasted. */
+export const renderNextCommands = (commands: readonly string[]): readonly string[] =>
+  commands.map((text, position) => (position === 0 ? ' try next' : '').padEnd(INDENT) + text)
 
 function renderUnboundStep(layout: LineLayout, unbound: UnboundStep): readonly string[] {
   const { step, when, earlier } = unbound

@@ -9,6 +9,7 @@ import type { ObservedMessage } from '../../../world/raft-history.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { Learners } from '../../health/learners.ts'
 import type { Violation } from '../../invariants/invariant.ts'
+import { concludeRequest, isInDoubt } from '../../requests/conclusion.ts'
 import {
   collectOutcomes,
   createRepetitionFilter,
@@ -42,6 +43,7 @@ import { findKeepAliveStarts, findLeaseChanges, type LeaseChange } from '../leas
 import { createIdNamer } from '../member-ids.ts'
 import type { BoundStep } from '../narration.ts'
 import { hasPart, type PicturePart } from '../picture-parts.ts'
+import { OPERATION_MARKS } from '../playback/client-operations.ts'
 import { collapseRepeatedAttempts } from '../repeated-attempts.ts'
 import { V3DiscoveryMessages } from '../v3-discovery-messages.ts'
 import { type ApplicationLogRow, createApplicationRows, findCaller } from './application-rows.ts'
@@ -430,6 +432,7 @@ function commandRow(
   return clientMarker(recorded, {
     text: nameIds(formatEtcdctlExit(command, event, 'full')),
     isFault: event.code !== 0,
+    outcome: outcomes.get(event.id),
   })
 }
 
@@ -438,12 +441,17 @@ function clientRow(state: RowState, recorded: TraceRecord): MarkerRow | undefine
   const { event } = recorded
   if (event.kind !== 'client.failed' && event.kind !== 'client.responded') return undefined
   const call = describeHttpRequest(state, event.id)
+  const outcome = state.outcomes.get(event.id)
   if (event.kind === 'client.responded') {
     const isFault = isErrorResponse(call, event)
-    return clientMarker(recorded, { text: formatCompletedCall(call, event, 'full'), isFault })
+    return clientMarker(recorded, {
+      text: formatCompletedCall(call, event, 'full'),
+      isFault,
+      outcome,
+    })
   }
   const [reason] = failureLabel(event.failure)
-  return clientMarker(recorded, { text: formatCall(call, reason), isFault: true })
+  return clientMarker(recorded, { text: formatCall(call, reason), isFault: true, outcome })
 }
 
 /** Returns true if a request that started at `startedAt` got its first result late or never. */
@@ -463,11 +471,22 @@ function describeHttpRequest(state: RowState, id: string): ClientCall {
 
 function clientMarker(
   { t, machine }: TraceRecord,
-  { text, isFault }: { readonly text: string; readonly isFault: boolean },
+  { text, isFault, outcome }: ClientResult,
 ): MarkerRow | undefined {
   if (machine === null || isDiscoveryHost(machine)) return undefined
-  const [sign, style] = isFault ? (['✗', 'fault'] as const) : (['·', 'plain'] as const)
-  return { kind: 'marker', t, actor: machine, sign, label: [text], style, isClient: true }
+  const row = { kind: 'marker', t, actor: machine, isClient: true } as const
+  if (!isFault) return { ...row, sign: '·', label: [text], style: 'plain' }
+  if (outcome === undefined || !isInDoubt(concludeRequest(outcome)))
+    return { ...row, sign: '✗', label: [text], style: 'fault' }
+  const label: Label = [`${text}: outcome unknown`, text]
+  return { ...row, sign: OPERATION_MARKS.unknown, label, style: 'fault' }
+}
+
+interface ClientResult {
+  readonly text: string
+  readonly isFault: boolean
+  /** The request, if the row is its end. */
+  readonly outcome?: RequestOutcome | undefined
 }
 
 /** Replaces a registered name at the end of a URL with the machine's name. */

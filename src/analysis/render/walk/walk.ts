@@ -86,7 +86,7 @@ export function renderWalkSections(
   const layout = { width: clampWalkWidth(options.width), ascii, color }
   if (options.explain && narration.steps.length === 0) {
     const title = renderTitle(layout, narration, options)
-    const footer = ['', ...summary.explanation, '', ...renderNextCommands(layout, summary)]
+    const footer = ['', ...summary.explanation, '', ...renderNextCommands(summary.next)]
     return { title, description: [], names: [], body: [], footer }
   }
   const { differences = [] } = options

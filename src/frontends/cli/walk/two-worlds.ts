@@ -1,6 +1,7 @@
 // `etcdsim walk two-worlds`: the lesson's two worlds in two columns, with a question.
 
 import { Line, type LineLayout, wrapText } from '../../../analysis/render/line.ts'
+import { renderNextCommands } from '../../../analysis/render/walk/footer.ts'
 import { renderTitle } from '../../../analysis/render/walk/title.ts'
 import { formatTime } from '../../../base/text/format-time.ts'
 import { shellQuote } from '../../../base/text/shell-quote.ts'
@@ -41,16 +42,10 @@ export async function walkTwoWorlds(
   const { steps, results, takeaway } = renderSections(layout, lesson)
   const command = `${name} --seed ${shellQuote(seed)}`
   const footer = [
-    ...[
+    ...renderNextCommands([
       formatWalkCommand(findNextScenario(name) ?? name, terminal.name),
       `${terminal.name} playground ${command}`,
-    ].flatMap((text, position) =>
-      wrapText(layout, {
-        first: position === 0 ? ' try next' : '',
-        indent: 14,
-        text,
-      }),
-    ),
+    ]),
     '',
     ...takeaway,
   ]

@@ -8,26 +8,52 @@ interface RegistryCardProps {
   readonly registry: Frame['registry']
   readonly t: number
   readonly service: string
+  readonly state: Frame['service']
   readonly size: string | null
 }
 
 /** A running member refreshes its TTL of 7 days every 21 hours, so a lower TTL is running out. */
 const LOW_TTL_US = hours(6 * 24)
 
+/** What follows the registry's title while its service is not up. */
+export const OUTAGE_NOTES: Partial<Record<Frame['service'], string>> = {
+  down: ': service down',
+  off: ': no power',
+}
+
+interface CardFaceProps extends Pick<RegistryLayout, 'x' | 'y' | 'width' | 'height'> {
+  readonly state: Frame['service']
+}
+
+/** Draws the card of the registry. While its service is not up, it looks like a machine without power. */
+export function CardFace({ state, ...box }: CardFaceProps) {
+  if (state === 'up') return <rect class="registry-card" {...box} rx="12" />
+  const [left, top, width, height] = [box.x + 12, box.y + 8, box.width - 24, box.height - 16]
+  return (
+    <g class="dead" data-testid="service-outage">
+      <rect class="box" {...box} rx="12" />
+      <path
+        class="cross"
+        d={`M${left} ${top}l${width} ${height}m0 ${-height}l${-width} ${height}`}
+      />
+    </g>
+  )
+}
+
 /** Draws the discovery registry on the stage. A TTL that is running out is highlighted. */
-export function RegistryCard({ card, registry, t, service, size }: RegistryCardProps) {
+export function RegistryCard({ card, registry, t, service, state, size }: RegistryCardProps) {
   const { x, y, width, height, columns, pitch } = card
   const cell = (width - 40) / columns
   const isShort = columns !== 1
   const rows = Object.entries(registry).filter(([key]) => !isShort || key !== '_state')
   const count = rows.filter(([, { isExpired }]) => !isExpired).length
   const name = isShort || width >= 400 ? 'Discovery registry' : 'Registry'
-  const sized = size === null ? name : `${name}, size ${size}`
+  const sized = name + (OUTAGE_NOTES[state] ?? (size === null ? '' : `, size ${size}`))
   const title = isShort && '_state' in registry ? `${sized}, started` : sized
   const heading = columns === 0 ? `${title}: ${count} peers` : title
   return (
     <g>
-      <rect class="registry-card" x={x} y={y} width={width} height={height} rx="8" />
+      <CardFace x={x} y={y} width={width} height={height} state={state} />
       <text class="start role" x={x + 20} y={y + 28}>
         {heading}
       </text>

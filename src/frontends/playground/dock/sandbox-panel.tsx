@@ -113,10 +113,11 @@ type Actions = Record<string, false | (() => Promise<void>)>
 
 function listServiceActions(): Actions {
   const frame = currentFrame.value
+  const isOff = frame.service === 'off'
   return {
-    Crash: !frame.isServiceOff && (() => act({ crash: DISCOVERY_HOST })),
-    Boot: frame.isServiceOff && (() => act({ boot: DISCOVERY_HOST })),
-    'Lose its data': !frame.isServiceOff && (() => act(SERVICE_LOSES_DATA)),
+    Crash: !isOff && (() => act({ crash: DISCOVERY_HOST })),
+    Boot: isOff && (() => act({ boot: DISCOVERY_HOST })),
+    'Lose its data': !isOff && (() => act(SERVICE_LOSES_DATA)),
     'Let 7 days pass': canSkipWeek(playback.value, frame) && (() => act({ 'skip-week': true })),
   }
 }

@@ -138,6 +138,7 @@ export function observeFrames(
       actors: Object.fromEntries(actors),
       registry,
       focus: name,
+      service: 'up' as const,
       partitions: [],
       isolatedGroups: [],
     }

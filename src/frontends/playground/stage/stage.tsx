@@ -113,6 +113,7 @@ export function ClusterPicture(props: ClusterPictureProps) {
             registry={shown.registry}
             t={shown.t}
             service={service ?? ''}
+            state={shown.service}
             size={props.clusterSize ?? null}
           />
         </RegistryButton>

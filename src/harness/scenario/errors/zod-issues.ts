@@ -107,6 +107,7 @@ const TYPE_NAMES: ReadonlyMap<string, string> = new Map([
 ])
 
 function formatBound(origin: string, bound: number | bigint): string {
+  if (origin === 'string') return `${bound} ${bound === 1 ? 'character' : 'characters'}`
   if (origin !== 'array') return String(bound)
   return `${bound} ${bound === 1 ? 'entry' : 'entries'}`
 }

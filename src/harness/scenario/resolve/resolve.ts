@@ -34,6 +34,7 @@ import { readIncludedFile } from '../included-file.ts'
 import { resolveLimits } from '../limits.ts'
 import { findStartablePrograms, warnOfUnknownPrograms } from '../programs.ts'
 import type { Scenario, ScenarioStep } from '../scenario.ts'
+import { DEFAULT_SEED } from '../scenario.ts'
 import {
   type ClauseShape,
   type ClusterOptions,
@@ -171,7 +172,7 @@ export function resolveScenario(
     title,
     source: shape.source ?? null,
     etcdVersion,
-    seed: shape.seed ?? '1',
+    seed: shape.seed ?? DEFAULT_SEED,
     fixedSeed: shape['fixed-seed'] ?? false,
     ...(shape.saved && { saved: shape.saved }),
     ...(shape.needs && { needs: shape.needs }),

@@ -144,8 +144,7 @@ test('prints one line per event on a narrow terminal', () => {
                   .3 TTL 7d   _state created
      fingerprint  0123456789abcdef after 12.000s
      try next     etcdsim walk stale-token
-                  etcdsim walk new-cluster
-                  --explain --seed 42
+                  etcdsim walk new-cluster --explain --seed 42
     "
   `)
 })
@@ -207,10 +206,12 @@ const anyOptions: fc.Arbitrary<WalkOptions> = fc
     })),
   }))
 
-longTest('never exceeds the line width', () => {
+longTest('never exceeds the line width, except with a command', () => {
   fc.assert(
     fc.property(anyRun, anyOptions, (events, options) => {
-      const widths = renderWalk(events, NARRATION, options).map((line) => displayWidth(line))
+      const widths = renderWalk(events, NARRATION, options)
+        .filter((line) => !options.summary?.next.some((command) => line.endsWith(command)))
+        .map((line) => displayWidth(line))
 
       expect(Math.max(...widths)).toBeLessThanOrEqual(options.width)
     }),

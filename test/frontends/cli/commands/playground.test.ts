@@ -28,7 +28,7 @@ async function fetchPlayground(...args: readonly string[]) {
   return { code, address: address.trim(), html, guide }
 }
 
-test('serves the built page at a URL that selects the scenario', async () => {
+longTest('serves the built page at a URL that selects the scenario', async () => {
   const { code, address, html, guide } = await fetchPlayground('split-brain', '--seed', '7')
 
   expect(code).toBe(0)

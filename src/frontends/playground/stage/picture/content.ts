@@ -16,6 +16,7 @@ import { chooseColumns, entryAt } from '../../../../analysis/render/playback/raf
 import { membersAt } from '../../../../analysis/render/playback/raft-state.ts'
 import type { PlaybackStep } from '../../../../analysis/render/playback/steps.ts'
 import { formatQuorumSize } from '../../../../base/majority.ts'
+import { isDiscoveryHost } from '../../../../world/host-roles.ts'
 import type { ObservedMember } from '../../../../world/raft-history.ts'
 import type { PlaygroundRun } from '../../play.ts'
 import { clustersAt, type FrameCluster } from '../../quorum.ts'
@@ -68,6 +69,14 @@ export function readContent(run: PlaygroundRun, step: PlaybackStep, cursor: numb
     banner: findBanner(run, show, frame, requests.length > 0),
     config: { lines: selectConfigLines(show, userData?.text ?? ''), users: userData?.machines },
     requests,
+    // A failed request explains what follows it, so it stays while the service is out.
+    message:
+      frame.service === 'up'
+        ? frame.message
+        : (playback.frames
+            .slice(step.first, cursor + 1)
+            .findLast(({ message }) => message?.isLost && isDiscoveryHost(message.to))?.message ??
+          frame.message),
     leases: new Map(
       [...(hasPart(show, 'ttls') ? members : [])].map(([name, now]) => [
         name,
@@ -140,7 +149,7 @@ function listOutlines(show: Parts, clusters: readonly FrameCluster[]): readonly 
       const name = clusters.length > 1 ? `cluster ${position + 1}` : 'cluster'
       if (!hasPart(show, 'members', 'clusters')) return []
       const label = hasPart(show, 'members')
-        ? `${name}: quorum ${formatQuorumSize(voterCount)}`
+        ? `${name}: needs ${formatQuorumSize(voterCount)}`
         : name
       return { machines, label, name, layer: 0, look }
     },

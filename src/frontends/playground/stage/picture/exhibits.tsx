@@ -3,7 +3,7 @@
 import { hasPart } from '../../../../analysis/render/picture-parts.ts'
 import { OPERATION_MARKS } from '../../../../analysis/render/playback/client-operations.ts'
 import { isDiscoveryHost } from '../../../../world/host-roles.ts'
-import { addressOf, formatTtl } from '../../dock/registry-card.tsx'
+import { addressOf, CardFace, formatTtl, OUTAGE_NOTES } from '../../dock/registry-card.tsx'
 import { currentRun } from '../../state.ts'
 import type { Point } from '../layout.ts'
 import { truncate } from '../raft/layout.ts'
@@ -110,23 +110,12 @@ export function Registry(props: PartProps) {
   const isAligned = new Set(rows.flatMap(({ owner }) => owner ?? [])).size === rows.length
   const pitch = isAligned ? cell : width / rows.length
   const [room, height] = [Math.min(220, pitch - 28), top.requests - top.registry]
-  const note = frame.isServiceOff
-    ? ': no power'
-    : clusterSize === null
-      ? ''
-      : `, size ${clusterSize}`
+  const note = OUTAGE_NOTES[frame.service] ?? (clusterSize === null ? '' : `, size ${clusterSize}`)
   const title = `${isNarrow ? 'Registry' : 'Discovery registry'}${note}`
   const indent = 44 + title.length * CHAR
   return (
     <RegistryButton>
-      <rect
-        class={frame.isServiceOff ? 'registry-card off' : 'registry-card'}
-        x={x}
-        y={top.registry}
-        width={width}
-        height={height}
-        rx="12"
-      />
+      <CardFace x={x} y={top.registry} width={width} height={height} state={frame.service} />
       <text class="start role" x={x + 16} y={top.registry + 32}>
         {title}
       </text>
@@ -166,10 +155,11 @@ export function Registry(props: PartProps) {
 }
 
 /** Draws the step's latest request to the registry, with its result. One for `_state` passes between the addresses. */
-function RegistryRequest({ layout, content: { frame, before, arrows, requests } }: PartProps) {
+function RegistryRequest({ layout, content }: PartProps) {
+  const { frame, message, before, arrows, requests } = content
   const { top, xOf, cell, width } = layout
-  if (!frame.message || arrows.length + requests.length > 0) return null
-  const { seq, from, to, label, request, isLost } = frame.message
+  if (!message || arrows.length + requests.length > 0) return null
+  const { seq, from, to, label, request, isLost } = message
   const machine = isDiscoveryHost(from) ? to : isDiscoveryHost(to) ? from : ''
   if (seq <= (before?.seq ?? 0) || !(machine in frame.actors)) return null
   const short = label.find(({ length }) => length * CHAR < 300) ?? label.at(-1) ?? ''
