@@ -30,7 +30,10 @@ test('stacks the worlds in a narrow terminal, and keeps to ASCII', async () => {
 
   expect(out).toMatch(/^ {4}World 2: network partition$/m)
   expect(out).toContain('seed 5')
-  expect(out.split('\n').filter((line) => !/^[ -~]{0,40}$/.test(line))).toEqual([])
+  // A command is never wrapped.
+  expect(
+    out.split('\n').filter((line) => !/^[ -~]{0,40}$|^[ -~]* etcdsim [ -~]*$/.test(line)),
+  ).toEqual([])
 })
 
 test('waits at the question until a choice is made, and allows the other choice', async () => {

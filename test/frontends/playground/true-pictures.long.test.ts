@@ -44,7 +44,7 @@ describe('a member that follows the leader of another cluster', () => {
   })
 
   test('is in that cluster in the report too', () => {
-    const { clusters } = runScenario(saveScenario(spec)).report()
+    const { clusters } = runScenario({ ...saveScenario(spec), endsAt: 52_000_000 }).report()
     const idOf = (machine: string) =>
       clusters.find(({ listedBy }) => listedBy.includes(machine))?.clusterId
 
