@@ -217,7 +217,9 @@ describe('walk', () => {
     const { code, out } = await etcdsim('walk', 'new-cluster', '--width', '60', '--ascii')
 
     expect(code).toBe(0)
-    expect(out.split('\n').filter((line) => line.length > 60 || /[^ -~]/.test(line))).toEqual([])
+    // A command is never wrapped.
+    const isTooWide = (line: string) => line.length > 60 && !line.includes(' etcdsim ')
+    expect(out.split('\n').filter((line) => isTooWide(line) || /[^ -~]/.test(line))).toEqual([])
   })
 
   longTest('--color always adds colors without changing the text', async () => {

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { clustersAt } from '../../../src/frontends/playground/quorum.ts'
-import { runScenario } from '../../../src/index.ts'
+import { createReport } from '../../../src/harness/report/report.ts'
+import { Simulation } from '../../../src/index.ts'
 import { etcdsim, writeTempFile } from '../cli/run-cli.ts'
 import { playValid, saveScenario } from './library.ts'
 
@@ -44,7 +45,9 @@ describe('a member that follows the leader of another cluster', () => {
   })
 
   test('is in that cluster in the report too', () => {
-    const { clusters } = runScenario({ ...saveScenario(spec), endsAt: 52_000_000 }).report()
+    const run = Simulation.start(saveScenario(spec))
+    run.runUntil(50_000_000)
+    const { clusters } = createReport(run)
     const idOf = (machine: string) =>
       clusters.find(({ listedBy }) => listedBy.includes(machine))?.clusterId
 
