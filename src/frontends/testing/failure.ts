@@ -386,7 +386,7 @@ export function createScenarioError(run: Run, { test, scenarioFile, note }: Save
     ...(text.length > MAX_SCENARIO_LINES ? [] : text.map((line) => `  ${line}`)),
     ...(isOutput(scenarioFile)
       ? [
-          "Keep the failure: copy that file's folder into your project, and add the copy's path to `examples`",
+          "Keep the failure: move that file's folder beside your test, and add its new path to the option `examples`",
         ]
       : []),
     formatPlaygroundLine(trace),

@@ -351,7 +351,7 @@ async function shrinkFailure(
   // Shrinking may change the seed. The default one is left out of the printed scenario.
   const reseeded = [`${seed}`, DEFAULT_SEED].includes(shrunk.seed)
     ? ''
-    : ` with seed ${shrunk.seed}`
+    : `, which need the seed ${shrunk.seed}`
   const note = [
     `Failed in ${label}${isOwnFailure ? '' : `, and shrunk to ${size}${reseeded}`}.`,
     ...(hasGeneratedClients ? [describeNeededClients("faults: { exclude: ['workload'] }")] : []),

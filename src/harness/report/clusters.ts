@@ -17,10 +17,10 @@ import type { MachineView, RunningMember, ServiceOutage } from '../../world/view
 import { raftVoters } from '../../world/voters.ts'
 import { readKeys } from '../engine/cluster-view.ts'
 import { recordsOf } from '../engine/run-view.ts'
+import { withShownClusters } from '../engine/shown-members.ts'
 import type { Simulation } from '../engine/simulation.ts'
 import { describeDataDir } from './data-dir.ts'
 import { groupByText, type ReportSetting } from './settings.ts'
-import { withShownClusters } from './shown-members.ts'
 
 /** A member list that at least one running member has. */
 export interface ReportCluster {

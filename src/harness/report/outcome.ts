@@ -30,9 +30,9 @@ import { formMajority, raftVoters, takesPartInRaft } from '../../world/voters.ts
 import { formatTimeMs } from '../engine/assertions/actual.ts'
 import { readKeys } from '../engine/cluster-view.ts'
 import { listActiveMembers, type RunView } from '../engine/run-view.ts'
+import { findLatestClusters, withShownClusters } from '../engine/shown-members.ts'
 import type { Simulation } from '../engine/simulation.ts'
 import { listErrorExits } from '../verdict/evidence/error-exits.ts'
-import { findLatestClusters, withShownClusters } from './shown-members.ts'
 import { isUncommittedWrite, listKeyChanges } from './writes.ts'
 
 /** What came of a run. Plain JSON data. */
@@ -312,7 +312,9 @@ const readNewest = ({ clusters }: RunOutcome, key: string) => lookUp(clusters[0]
 /** Formats a key on the running members. A member that is not running may have another value. */
 function formatKey({ clusters }: RunOutcome, key: string): string {
   const holders = new Map<string | undefined, readonly string[]>()
-  for (const { members, stores } of clusters) {
+  // The order of clusters of equal size depends on their terms, which is no difference of a key.
+  const byFirstMember = clusters.toSorted((a, b) => (`${a.members}` < `${b.members}` ? -1 : 1))
+  for (const { members, stores } of byFirstMember) {
     for (const [index, member] of members.entries()) {
       const value = lookUp(stores[index] ?? {}, key)
       holders.set(value, [...(holders.get(value) ?? []), member])

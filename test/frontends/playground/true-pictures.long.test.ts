@@ -47,11 +47,13 @@ describe('a member that follows the leader of another cluster', () => {
   test('is in that cluster in the report too', () => {
     const run = Simulation.start(saveScenario(spec))
     run.runUntil(50_000_000)
-    const { clusters } = createReport(run)
+    const report = createReport(run)
+    const { clusters } = report
     const idOf = (machine: string) =>
       clusters.find(({ listedBy }) => listedBy.includes(machine))?.clusterId
 
     expect(idOf('m3')).toBe(idOf('m1'))
+    expect(JSON.stringify(report)).toContain('there are 2 clusters: m1 to m3; m4')
     expect(idOf('m4')).not.toBe(idOf('m1'))
   })
 })
@@ -67,12 +69,12 @@ duration: 15s`),
 
   test('have one sentence for a one-way partition, and one for its end', () => {
     const text = captionsOf(`cluster: 5
-steps: [{ at: 8s, partition-oneway: { from: [m1, m2, m4, m5], to: m3 }, duration: 3s }]
+steps: [{ at: 8s, partition-oneway: { from: [m1, m2, m3, m4], to: m5 }, duration: 3s }]
 duration: 15s`)
 
     expect(text.match(/Packets[^.]*/g)).toEqual([
-      'Packets from m1, m2, m4 and m5 to m3 are dropped for 3s',
-      'Packets from m1, m2, m4 and m5 to m3 arrive again',
+      'Packets from m1, m2, m3 and m4 to m5 are dropped for 3s',
+      'Packets from m1, m2, m3 and m4 to m5 arrive again',
     ])
   })
 

@@ -1,11 +1,13 @@
 import { formatElapsed } from '../../../base/text/format-time.ts'
-import { formatNameList } from '../../../base/text/name-list.ts'
 import type { Fault } from '../../../world/actions/action.ts'
 
 export type OneWay = Extract<Fault, { readonly kind: 'partition-oneway' }>
 
-const formatHosts = (hosts: readonly string[]): string =>
-  formatNameList([...new Set(hosts)]).replace('*', 'all other hosts')
+/** Lists each host, because a range would give "from m1 to m4 to m5". */
+function formatHosts(hosts: readonly string[]): string {
+  const names = [...new Set(hosts)].sort().map((host) => (host === '*' ? 'all other hosts' : host))
+  return [names.slice(0, -1).join(', '), ...names.slice(-1)].filter(Boolean).join(' and ')
+}
 
 /** Describes one-way cuts that begin or end together. Receivers that lose the same senders share a sentence. */
 export function describeOneWay(cuts: readonly OneWay[], isHealed: boolean): string {

@@ -16,6 +16,7 @@ import type { StateAssertion } from '../../scenario/timing.ts'
 import { listRequestsOfRun } from '../discovery-requests.ts'
 import { describeEtcdFailures } from '../etcd-errors.ts'
 import type { RunView } from '../run-view.ts'
+import { withShownClusters } from '../shown-members.ts'
 import type { Observation } from './actual.ts'
 import { matchesText } from './text.ts'
 
@@ -182,7 +183,7 @@ export const isSplit = (view: RunView): boolean => groupByCluster(view).length >
 function groupByCluster(view: RunView): readonly string[][] {
   const problems = view.healthProblems() ?? []
   const groups = new Map<string, string[]>()
-  for (const { machine, view: own } of view.members()) {
+  for (const { machine, view: own } of withShownClusters(view, view.members())) {
     if (own.clusterId === null) continue
     const isApart = problems.some(
       (one) => one.machine === machine && one.kind === 'separate-cluster',

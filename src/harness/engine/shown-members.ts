@@ -1,6 +1,6 @@
 import { findClusterChanges, ORIGIN_KINDS } from '../../analysis/render/playback/raft-logs.ts'
 import type { RunningMember } from '../../world/view.ts'
-import type { RunView } from '../engine/run-view.ts'
+import type { RunView } from './run-view.ts'
 
 /** Returns the latest change of each machine's cluster. */
 export const findLatestClusters = (run: RunView) =>
