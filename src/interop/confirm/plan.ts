@@ -28,10 +28,10 @@ import type { StartOptions } from '../../sim/host/process.ts'
 import type { Action } from '../../world/actions/action.ts'
 import {
   getLifetime,
+  isByOperator,
   isDisruptive,
   isRequestAction,
 } from '../../world/actions/action-properties.ts'
-import { isByOperator } from '../../world/actions/member-changes.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
 import type { Process } from '../../world/processes/processes.ts'

@@ -196,3 +196,10 @@ export const changesDisk = (action: Action): boolean =>
 /** Returns true for the actions that erase or edit a disk of the discovery service. */
 export const changesServiceDisk = (action: Action): boolean =>
   'machine' in action && isDiscoveryHost(action.machine) && changesDisk(action)
+
+/** Begins the ID of each request that the operator sends to change the members. */
+export const OPERATOR_REQUEST_PREFIX = 'operator:'
+
+/** Returns whether an action in a trace is one of the operator's attempts at a change. */
+export const isByOperator = (action: Action): boolean =>
+  isRequestAction(action) && action.id.startsWith(OPERATOR_REQUEST_PREFIX)

@@ -42,7 +42,7 @@ import {
   type RunningMember,
 } from '../view.ts'
 import type { Action, MemberChange } from './action.ts'
-import { isRequestAction } from './action-properties.ts'
+import { OPERATOR_REQUEST_PREFIX } from './action-properties.ts'
 import { withJoinSettings } from './join-settings.ts'
 
 const POLL_INTERVAL_US = ms(100)
@@ -53,12 +53,6 @@ const MAX_PROPOSAL_US = seconds(30)
 
 export const isMemberChange = (action: Action): action is MemberChange =>
   Object.hasOwn(FIRST_PHASES, action.kind)
-
-const REQUEST_PREFIX = 'operator:'
-
-/** Returns whether an action in a trace is one of the operator's attempts at a change. */
-export const isByOperator = (action: Action): boolean =>
-  isRequestAction(action) && action.id.startsWith(REQUEST_PREFIX)
 
 /** A change of members that has not finished. */
 export interface PendingChange {
@@ -472,7 +466,7 @@ export class MemberChanges {
 
   private nextId(task: Task): string {
     this.requestCount += 1
-    task.request = `${REQUEST_PREFIX}${this.requestCount}`
+    task.request = `${OPERATOR_REQUEST_PREFIX}${this.requestCount}`
     return task.request
   }
 

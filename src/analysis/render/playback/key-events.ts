@@ -13,11 +13,11 @@ import type { ConfigRejected } from '../../../machine/cloudinit/event.ts'
 import type { Fault } from '../../../world/actions/action.ts'
 import {
   erasesDisk,
+  isByOperator,
   isFault,
   isPowerCut,
   isRequestAction,
 } from '../../../world/actions/action-properties.ts'
-import { isByOperator } from '../../../world/actions/member-changes.ts'
 import { DISCOVERY_HOSTS, isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd, PANIC_CODE } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
