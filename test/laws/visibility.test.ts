@@ -1,8 +1,10 @@
 // Law: an assertion can forbid exactly the events that a listener sees, or else it is refused.
+// A property is the exception: it does not see the audit's keys and lease.
 
 import { describe, expect, test } from 'vitest'
 import { INVARIANTS } from '../../src/analysis/invariants/registry.ts'
 import type { Duration } from '../../src/base/text/duration.ts'
+import { isAboutAuditData } from '../../src/etcd/api/audit-data.ts'
 import { always, simulate, type World } from '../../src/frontends/testing/testing.ts'
 import { type ScenarioInput, SimError } from '../../src/index.ts'
 import type { EventKind } from '../../src/world/trace/emitter.ts'
@@ -36,7 +38,7 @@ function runExample(
 }
 
 /** Returns false if the scenario rules the kind out. */
-function listen(world: World, kind: string, listener: () => void): boolean {
+function listen(world: World, kind: string, listener: (event: object) => void): boolean {
   try {
     world.on(kind as EventKind, listener)
     return true
@@ -53,11 +55,17 @@ describe.each(CASES)('$name', ({ input: example }) => {
   const input = { ...example, expect: [] }
   let kinds: readonly string[] = []
   const seen = new Set<string>()
+  const seenOutsideAudit = new Set<string>()
   const listSeen = () => kinds.filter((kind) => seen.has(kind))
 
   test('a listener sees events', async () => {
     const before = (world: World) => {
-      kinds = EVENT_KINDS.filter((kind) => listen(world, kind, () => void seen.add(kind)))
+      kinds = EVENT_KINDS.filter((kind) =>
+        listen(world, kind, (event) => {
+          seen.add(kind)
+          if (!isAboutAuditData(event)) seenOutsideAudit.add(kind)
+        }),
+      )
     }
     await runExample(input, { before })
     expect(seen).toContain('process.started')
@@ -74,7 +82,7 @@ describe.each(CASES)('$name', ({ input: example }) => {
     expect(failed).toEqual(listSeen())
   })
 
-  test('a property forbids the same kinds', async () => {
+  test('a property forbids the same kinds, except those of an audit', async () => {
     let violated: readonly string[] = []
     const after = ({ simulation }: World) => {
       violated = simulation.violations().map(({ invariant }) => invariant)
@@ -84,7 +92,9 @@ describe.each(CASES)('$name', ({ input: example }) => {
       { after },
       kinds.map((kind) => always(kind, forbid(kind))),
     )
-    expect(kinds.filter((kind) => violated.includes(kind))).toEqual(listSeen())
+    expect(kinds.filter((kind) => violated.includes(kind))).toEqual(
+      kinds.filter((kind) => seenOutsideAudit.has(kind)),
+    )
   })
 
   test('a body forbids each of them', async () => {
