@@ -28,7 +28,7 @@ const WORDINGS: readonly (readonly [RegExp, RegExp])[] = [
   [/^cannot apply the committed membership change/, /^membership.queued/],
   [/^finds a database/, /^data-dir.read/],
   [/^restores revision/, /^snapshot.restored/],
-  [/^(grants |extends )?lease/, /^lease\./],
+  [/^(grants |extends |revokes )?lease/, /^lease\./],
   [/^(commits|key) /, /^(kv|store)\./],
   [/^(\S+ )?logs$/, /^journal.line/],
   [/^cannot connect/, /^dial\./],

@@ -179,6 +179,12 @@ describe('an asserted exit', () => {
     expect(listWarnings(steps, 'expect: [{ by: 40s, exit-code: 1, on: m2 }]', '2')).toEqual([])
   })
 
+  test.each(['crash', 'pause'])('does not cover a later %s of its machine', (fault) => {
+    expect(listWarnings([...LOST, `{ at: 30s, ${fault}: m3 }`], ASSERTED)).toEqual([
+      'ends unhealthy',
+    ])
+  })
+
   test.each(['crash', 'isolate'])('does not cover the %s of another member', (fault) => {
     expect(listWarnings([...LOST, `{ at: 30s, ${fault}: m2 }`], ASSERTED, '5')).toEqual([
       'ends unhealthy',

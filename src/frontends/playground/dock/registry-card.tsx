@@ -31,7 +31,7 @@ export function CardFace({ state, ...box }: CardFaceProps) {
   const [left, top, width, height] = [box.x + 12, box.y + 8, box.width - 24, box.height - 16]
   return (
     <g class="dead" data-testid="service-outage">
-      <rect class="box" {...box} rx="12" />
+      <rect class="registry-card box" {...box} rx="12" />
       <path
         class="cross"
         d={`M${left} ${top}l${width} ${height}m0 ${-height}l${-width} ${height}`}

@@ -107,8 +107,10 @@ function listExitsOfOutage(run: Simulation, machine: string): readonly EtcdExit[
   return sinceChange.length > 0 ? sinceChange : exits
 }
 
-/** Returns true if a machine's etcd is down after an exit that the scenario asserts, and was not changed since. */
+/** Returns true if a machine's etcd is down after an exit that the scenario asserts, and for no later reason. */
 export function isDownAsAsserted(input: EvidenceInput, machine: string): boolean {
+  const { power, paused } = input.simulation.machine(machine) ?? {}
+  if (power === 'off' || paused) return false
   const changedAt = findLastChange(input.simulation, machine)
   return listExitsOfOutage(input.simulation, machine).some(
     (exit) => exit.at >= changedAt && assertsExit(input, exit),
