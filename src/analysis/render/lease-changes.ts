@@ -27,7 +27,7 @@ const MAX_NAMED = 3
 /** Describes each change of a lease once, by the sequence number of its first event. */
 export function findLeaseChanges(events: Iterable<TraceRecord>): ReadonlyMap<number, LeaseChange> {
   const expiries = new Map<string, LeaseRecord>()
-  /** The expiries that a revocation follows promptly, and the revocations that follow one late. */
+  /** The record that shows each expired lease as gone: its expiry, or its revocation if that comes late. */
   const completed = new Set<LeaseRecord>()
   /** For each expired lease, the time until which a revocation is attributed to that expiry. */
   const overdue = new Map<string, SimTime>()
@@ -79,7 +79,7 @@ function* listFirstReports(events: Iterable<TraceRecord>): Generator<LeaseRecord
       yield { ...record, event }
     if (event.kind === 'lease.granted' || event.kind === 'lease.revoked')
       applying.set(machine, { ...record, event })
-    // A restored cluster may reuse its ID and terms, but a term that begins has no entries yet.
+    // Forget the entries of this term, because a restored cluster may reuse its ID and its terms.
     if (event.kind === 'raft.became-leader') entries.delete(`${event.clusterId} ${event.term}`)
     const report = applying.get(machine)
     if (event.kind !== 'raft.applied' || report === undefined) continue

@@ -52,7 +52,7 @@ class TrailingReplay {
     return this.started
   }
 
-  /** Advances to a cut, which must not precede an earlier one. */
+  /** Replays the run up to just before a cut. The replay cannot go back, so pass the cuts in order. */
   advance({ at, count }: Cut): void {
     this.replay.scheduleSteps(this.run.parts.recording.steps.slice(this.count, count))
     this.replay.runUntil(at - 1)
