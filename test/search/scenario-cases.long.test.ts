@@ -9,7 +9,7 @@ import { documentFromScenario } from '../../src/search/document.ts'
 import { profileCluster } from '../../src/search/faults/cluster-profile.ts'
 import { createFaultSpace, endOfSteps, toMicros } from '../../src/search/faults/space.ts'
 import type { CaseOptions } from '../../src/search/scenario-cases.ts'
-import { drawSequences } from '../../src/search/strategies/sequences.ts'
+import { drawPatientRequests, drawSequences } from '../../src/search/strategies/sequences.ts'
 import { listSeeds, openDocument } from './subjects.ts'
 
 const runCase = (input: ScenarioInput, seed: number, options: CaseOptions) =>
@@ -113,4 +113,14 @@ test('sequences of faults obey the options, also in a cluster that uses discover
     expect(toMicros(duration)).toBeLessThanOrEqual(seconds(4))
     expect(endOfSteps([step])).toBeLessThanOrEqual(seconds(9))
   }
+})
+
+test('the requests that accompany faults write nothing if the workload is excluded', () => {
+  const faults = listSeeds(20).map(() => [{ at: '5s', crash: 'm1' }])
+  const hasPut = (exclude: readonly 'workload'[]) =>
+    drawPatientRequests(createFaultSpace(['m1'], { exclude }), new Random(1), faults).some(
+      ({ put }) => put !== undefined,
+    )
+
+  expect([hasPut([]), hasPut(['workload'])]).toEqual([true, false])
 })

@@ -280,25 +280,24 @@ function findIndexOfPeer(history: History): number {
  * Departure: real 3.4.23 took the ID too in two runs of two, but learnt of its removal first and exited.
  */
 const tookRemovedId: Explanation = (history) => {
-  const { run, machine, start } = history
+  const { run, machine, start, at } = history
   // The ID is in the WAL, so a later process has it too.
   const joining = recordsOf(run, 'etcd.configured', machine).findLast(
     ({ seq, event }) => seq <= start.seq && event.storedMemberId === '',
   )
   const join = { ...history, start: joining ?? start }
   const list = findMemberList(join)
+  const id = recordsOf(run, 'raft.became-follower', machine).findLast(({ t }) => t <= at)?.event
+    .memberId
   const removal = recordsOf(run, 'member.removed').find(
-    ({ seq, event }) =>
-      seq < join.start.seq &&
-      event.peerMachine === machine &&
-      list?.event.body.includes(`"id":${BigInt(`0x${event.peerId}`)}`),
+    ({ seq, event }) => seq < join.start.seq && event.peerId === id,
   )
   if (list === undefined || removal === undefined) return undefined
   const change = recordsOf(run, 'membership.applied', removal.machine).findLast(
     ({ t }) => t <= removal.t,
   )
   if (findIndexOfPeer(join) >= (change?.event.index ?? 0)) return undefined
-  const text = `${list.event.from} sends ${machine} a stale member list, with the removed ID ${removal.event.peerId}`
+  const text = `${list.event.from} sends ${machine} a stale member list, with the removed ID ${id}`
   return { at: list.t, text }
 }
 

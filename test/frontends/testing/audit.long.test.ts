@@ -21,23 +21,33 @@ test.for(['0.4', '3.6'] as const)('a store that empties does so on etcd %s', asy
   await check({ 'etcd-version': version, cluster: 3, steps }, { ...options, properties: [isEmpty] })
 })
 
-test.for(['0.4', '3.6'] as const)('no property sees an event of an audit on etcd %s', (version) => {
-  const kinds =
-    version === '0.4'
-      ? (['store.expired'] as const)
-      : (['kv.changed', 'lease.granted', 'lease.expired', 'lease.revoked'] as const)
-  const counts = kinds.map((kind) => always(kind, { event: { kind }, count: 0 }))
-  const listViolated = (step: Step) => {
-    const steps = [{ at: '8s', ...step }]
-    const input = scenario({ 'etcd-version': version, cluster: 1, steps, duration: '15s' })
-    const { violations } = runScenario(input, { properties: [forbid(...kinds), ...counts] })
-    return new Set(violations.map(({ invariant }) => invariant))
-  }
+test.for(['0.4', '3.6'] as const)(
+  'properties miss only the events of an audit, on etcd %s',
+  (version) => {
+    const kinds =
+      version === '0.4'
+        ? (['store.expired'] as const)
+        : (['kv.changed', 'lease.granted', 'lease.expired', 'lease.revoked'] as const)
+    const counts = kinds.map((kind) => always(kind, { event: { kind }, count: 0 }))
+    const listViolated = (...others: Step[]) => {
+      const steps = [{ audit: true }, ...others].map((step) => ({ at: '8s', ...step }))
+      const input = scenario({ 'etcd-version': version, cluster: 1, steps, duration: '15s' })
+      const { violations } = runScenario(input, { properties: [forbid(...kinds), ...counts] })
+      return new Set(violations.map(({ invariant }) => invariant))
+    }
 
-  expect(listViolated({ audit: true })).toEqual(new Set())
-  expect(listViolated({ put: { key: '/a', value: 'x', ttl: 2 } })).toEqual(
-    new Set(['forbidden', ...kinds]),
-  )
+    expect(listViolated()).toEqual(new Set())
+    expect(listViolated({ put: { key: '/k/audit-2', value: 'x', ttl: 2 } })).toEqual(
+      new Set(['forbidden', ...kinds]),
+    )
+  },
+)
+
+test('an invariant misses the transient events of its lease too', () => {
+  const input = scenario({ cluster: 1, steps: [{ at: '5s', audit: true }], duration: '12s' })
+  const invariant = { ...forbid(), kinds: ['lease.revoking'] }
+
+  expect(runScenario(input, { properties: [invariant] }).violations).toEqual([])
 })
 
 test('the key is hidden if a test writes it, and its neighbours are not', () =>

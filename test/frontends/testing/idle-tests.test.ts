@@ -54,6 +54,9 @@ describe('check watches the bugs of its scenario', () => {
 
   test('without a body', () => expect(check(idle, options)).rejects.toThrow(message))
 
+  test('and those of its options too', () =>
+    expect(check(1, { ...options, bugs: idle.bugs })).rejects.toThrow(message))
+
   test('with a body', () =>
     expect(check(idle, options, (world) => world.advance('1s'))).rejects.toThrow(message))
 })
@@ -72,6 +75,7 @@ describe('by warns of a match that precedes the first step', () => {
   test.for<Expectation>([
     { by: '6s', ...elected },
     { by: '6s', journal: 'became leader' },
+    { by: '6s', event: { kind: 'raft.applied', index: 2 } },
   ])('for %j', (expectation) => {
     expect(listWarnings(expectation)).toEqual([
       expect.stringMatching(/precedes the first step, at 5s.*"since: 0s"/),
@@ -84,6 +88,7 @@ describe('by warns of a match that precedes the first step', () => {
     { at: '6s', ...elected },
     { by: '5s', ...elected },
     { by: '6s', event: { kind: 'raft.applied' } },
+    { by: '6s', event: { kind: 'action.applied' } },
   ])('but not for %j', (expectation) => {
     expect(listWarnings(expectation)).toEqual([])
   })

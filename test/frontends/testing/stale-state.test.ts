@@ -77,6 +77,33 @@ describe('eventually does not accept', () => {
     ).rejects.toThrow(STALE),
   )
 
+  longTest('a value that has outlived its TTL, and that the latest step replaces', () =>
+    expect(
+      withSlowFollower(async (world) => {
+        await put(world, '/a', 'old', 2)
+        await world.advance('1.7s')
+        await put(world, '/a', 'old')
+        await world.advance('100ms')
+        await put(world, '/a', 'new')
+        await world.eventually({ store: { '/a': 'old' }, on: 'slow' }, SOON)
+      }),
+    ).rejects.toThrow(STALE),
+  )
+
+  longTest('a value that is stale on a follower, and has been restored on the leader', () =>
+    withSlowFollower(async (world) => {
+      await put(world, '/a', 'x')
+      await world.advance('1s')
+      await put(world, '/a', 'y')
+      await put(world, '/a', 'x')
+      const before = Date.now()
+
+      await world.eventually({ store: { '/a': 'x' }, on: world.machines })
+
+      expect(Date.now()).toBeGreaterThan(before)
+    }),
+  )
+
   longTest('a stale state on one of several machines', () =>
     withSlowFollower(async (world) => {
       await put(world, '/job', 'x', 2)
@@ -128,6 +155,24 @@ describe('eventually returns at once for', () => {
       await put(world, '/a', 'x')
       await put(world, '/a', 'x', 7)
       await expectNoWait(world, { store: { '/a': 'x' }, on: 'm1' })
+    }),
+  )
+
+  longTest('a state that a step of more than 5 s ago is about to end', () =>
+    simulate(1, { seed: 1 }, async (world) => {
+      await put(world, '/a', 'x')
+      await put(world, '/a', 'x', 7)
+      await world.advance('6s')
+      await put(world, '/b', 'x')
+      await expectNoWait(world, { store: { '/a': 'x' }, on: 'm1' })
+    }),
+  )
+
+  longTest('a state that lasts for the whole of within', () =>
+    simulate(3, { seed: 1 }, async (world) => {
+      await splitIntoThree(world)
+      await world.eventually({ leader: 'any' }, { within: '100ms' })
+      await world.apply({ heal: true })
     }),
   )
 

@@ -52,7 +52,7 @@ export function findVacuity(subject: Subject, view: RunView): string | undefined
 /** Explains why a `by` without `since` says nothing about the steps in its window: the boot has met it. */
 function explainEarlyMatch({ assertion, timing }: Subject, view: RunView): string | undefined {
   if (timing.kind !== 'by' || timing.from !== undefined) return undefined
-  if (!isHistoryAssertion(assertion) || 'id' in assertion) return undefined
+  if (!isHistoryAssertion(assertion)) return undefined
   if (assertion.kind === 'event' && assertion.count !== null) return undefined
   const stepAt = view.scenario.steps.reduce((first, { at }) => Math.min(first, at), NEVER)
   if (stepAt >= timing.until) return undefined
