@@ -48,9 +48,10 @@ describe('a property that a body builds', () => {
 })
 
 describe('check watches the bugs of its scenario', () => {
-  const idle = { cluster: 1, bugs: ['local-leader-read'] }
+  // The cluster has the bug's hook, but no member restarts.
+  const idle = { cluster: 1, bugs: ['vote-not-persisted'] }
   const options = { seed: 1, runs: 2, faults: false } as const
-  const message = 'The bug "local-leader-read" changed no decision'
+  const message = 'The bug "vote-not-persisted" changed no decision in any run'
 
   test('without a body', () => expect(check(idle, options)).rejects.toThrow(message))
 

@@ -117,9 +117,9 @@ describe('eventually does not accept', () => {
 })
 
 describe('eventually returns at once for', () => {
-  async function expectNoWait(world: World, assertions: Parameters<World['eventually']>[0]) {
+  async function expectNoWait(world: World, ...args: Parameters<World['eventually']>) {
     const before = Date.now()
-    await world.eventually(assertions)
+    await world.eventually(...args)
     expect(Date.now()).toBe(before)
   }
 
@@ -171,7 +171,7 @@ describe('eventually returns at once for', () => {
   longTest('a state that lasts for the whole of within', () =>
     simulate(3, { seed: 1 }, async (world) => {
       await splitIntoThree(world)
-      await world.eventually({ leader: 'any' }, { within: '100ms' })
+      await expectNoWait(world, { leader: 'any' }, { within: '100ms' })
       await world.apply({ heal: true })
     }),
   )
