@@ -9,9 +9,12 @@ import { cloudConfig, docker, ETCD, FETCH } from './cloud-config.ts'
 
 type Entries = Parameters<typeof cloudConfig>[0]
 
-const strictly = (entries: Entries, items: readonly string[] = []): ScenarioInput => ({
+/** Entries of a cloud-config, or the whole user-data. */
+type UserData = Entries | string
+
+const strictly = (data: UserData, items: readonly string[] = []): ScenarioInput => ({
   strict: true,
-  cluster: { size: 1, 'user-data': cloudConfig(entries) },
+  cluster: { size: 1, 'user-data': typeof data === 'string' ? data : cloudConfig(data) },
   'allow-skipped': [...items],
   duration: '6s',
 })
@@ -24,7 +27,32 @@ const HARDENED = { kv: `${ETCD}\nProtectSystem=full` }
 const CONTAINER = { kv: docker('--net=host -v /a:/data') }
 const QUADLET = { '/etc/containers/systemd/kv.container': '[Container]\nImage=quay.io/coreos/etcd' }
 
-describe.each<[item: string, entries: Entries, advice: string, followed: Entries]>([
+const UNITS = '/etc/systemd/system'
+const WITH_FILE = `EnvironmentFile=-/a\n${ETCD}`
+const INLINE = { files: [{ path: '/a', contents: { source: 'data:,A=a' } }] }
+const WRAPPER = 'ExecStart=/usr/lib/flatcar/etcd-wrapper'
+const ETCD2 = { kv: ETCD.replace('etcd', 'etcd2') }
+const MOUNTED = `${ETCD}\n[Unit]\nRequires=var.mount\nAfter=var.mount`
+const MOUNT = { [`${UNITS}/var.mount`]: '[Mount]\nWhat=/dev/a\nWhere=/var' }
+const DEFRAG = { name: 'a.service', contents: '[Service]\nExecStart=/usr/bin/etcdctl defrag' }
+const MKDIR = { name: 'a.service', contents: '[Service]\nType=oneshot\nExecStart=/bin/mkdir /a' }
+const TIMER = { name: 'a.timer', enabled: true, contents: '[Timer]\nOnBootSec=5s' }
+const link = (path: string) => ({ links: [{ path, target: '/srv' }] })
+
+/** Returns an Ignition config that starts `kv.service` with these lines. */
+function ignition(kv: string, storage = {}, others: readonly object[] = [], config = {}): string {
+  const contents = `[Service]\n${kv}\n[Install]\nWantedBy=multi-user.target`
+  const units = [{ name: 'kv.service', enabled: true, contents }, ...others]
+  return JSON.stringify(
+    { ignition: { version: '3.3.0', config }, storage, systemd: { units } },
+    null,
+    1,
+  )
+}
+
+describe.each<
+  [item: string, entries: UserData, advice: string, followed: UserData, added?: ScenarioInput]
+>([
   ['certs.service', { kv: NEEDS_CERTS, certs: FETCH }, 'Supply the files', { kv: ETCD, '/a': 'a' }],
   ['ProtectSystem', HARDENED, 'Remove it', { kv: ETCD }],
   [
@@ -35,6 +63,18 @@ describe.each<[item: string, entries: Entries, advice: string, followed: Entries
   ],
   ['--restart', { kv: docker('--restart=always --net=host -v /a:/data') }, 'Remove it', CONTAINER],
   ['--network', { kv: docker('-v /a:/data') }, 'Use --network=host', CONTAINER],
+  [
+    '--network',
+    { kv: docker('-v /a:/data') },
+    'map each port',
+    { kv: docker('-p 2379:2379 -v /a:/data') },
+  ],
+  [
+    '/opt/join',
+    { kv: CONTAINER.kv.replace(' etcd ', ' /opt/join ') },
+    'Run etcd directly',
+    CONTAINER,
+  ],
   ['--volume', { kv: docker('--net=host') }, 'on a writable volume', CONTAINER],
   ['/run/kv', { kv: ETCD.replace('/var/lib', '/run') }, 'Keep the data on a disk', { kv: ETCD }],
   [
@@ -43,8 +83,85 @@ describe.each<[item: string, entries: Entries, advice: string, followed: Entries
     'Remove its rule',
     { kv: ETCD, '/etc/tmpfiles.d/a.conf': 'R /a' },
   ],
-  ['/etc/hosts', { kv: ETCD, '/etc/hosts': 'a' }, 'remove the file', { kv: ETCD }],
-])('the warning of %s', (item, entries, advice, followed) => {
+  [
+    '/etc/hosts',
+    { kv: ETCD, '/etc/hosts': 'a' },
+    'remove the file',
+    { kv: ETCD },
+    { machines: [{ name: 'm1', names: ['a'] }] },
+  ],
+  [
+    'runcmd',
+    `${cloudConfig({ kv: WITH_FILE })}runcmd: [touch /a]\n`,
+    'Supply the files',
+    { kv: WITH_FILE, '/a': '' },
+  ],
+  [
+    '/a',
+    ignition(WITH_FILE, { files: [{ path: '/a', contents: { source: 'https://a' } }] }),
+    'Write it inline',
+    ignition(WITH_FILE, INLINE),
+  ],
+  [
+    '/a',
+    ignition(WITH_FILE, { files: [{ path: '/a', append: [{ source: 'data:,A=a' }] }] }),
+    'Write it inline',
+    ignition(WITH_FILE, INLINE),
+  ],
+  ['/a', ignition(WITH_FILE, link('/a')), 'Write it inline', ignition(WITH_FILE, INLINE)],
+  [
+    'https://a',
+    ignition(ETCD, {}, [], { merge: [{ source: 'https://a' }] }),
+    'Write it inline',
+    ignition(ETCD, INLINE),
+  ],
+  [
+    '/var/lib/kv',
+    ignition(ETCD, link('/var/lib/kv')),
+    'use the directory',
+    ignition(ETCD.replace('/var/lib/kv', '/srv')),
+  ],
+  [
+    '/var/lib',
+    ignition(WRAPPER, link('/var/lib')),
+    'use the directory',
+    ignition(`Environment=ETCD_DATA_DIR=/srv/etcd\n${WRAPPER}`),
+  ],
+  [`${UNITS}/var.mount`, { kv: MOUNTED, ...MOUNT }, 'Remove the mount', { kv: MOUNTED }],
+  [
+    '/etc/fstab',
+    { kv: ETCD, '/etc/fstab': '/dev/a /var xfs\n/dev/b /b xfs' },
+    'Remove the mount',
+    { kv: ETCD, '/etc/fstab': '/dev/b /b xfs' },
+  ],
+  [
+    'a.service',
+    ignition(ETCD, {}, [DEFRAG, TIMER]),
+    'steps that do the same',
+    ignition(ETCD),
+    { steps: [{ at: '5s', etcdctl: { run: 'defrag --endpoints=127.0.0.1:2379', from: 'm1' } }] },
+  ],
+  [
+    `${UNITS}/a.timer`,
+    ignition(`${ETCD}\n[Unit]\nWants=a.service`, {}, [MKDIR, TIMER]),
+    'Supply the files',
+    ignition(ETCD, { directories: [{ path: '/a' }] }),
+  ],
+  [
+    'nftables.service',
+    ignition(ETCD, {}, [{ name: 'nftables.service', enabled: true }]),
+    'network.firewall',
+    ignition(ETCD),
+    { network: { firewall: [{ to: 'm1', port: 22 }] } },
+  ],
+  [
+    'etcd2',
+    ETCD2,
+    'is /usr/bin/etcd, and set "etcd-version"',
+    { kv: ETCD },
+    { 'etcd-version': '3.4' },
+  ],
+])('the warning of %s (%#)', (item, entries, advice, followed, added?: ScenarioInput) => {
   test('fails under strict, and prints its item and its advice', () => {
     const { failures, warnings } = run(strictly(entries))
 
@@ -58,7 +175,7 @@ describe.each<[item: string, entries: Entries, advice: string, followed: Entries
   })
 
   test('ends when its advice is followed', () => {
-    expect(run(strictly(followed)).failures).toEqual([])
+    expect(run({ ...strictly(followed), ...added }).failures).toEqual([])
   })
 })
 
@@ -94,6 +211,17 @@ test("each shell command in etcd's unit is an item of its own", () => {
   expect(subjectsOf(strictly({ kv }, ['ExecStartPre=/bin/sh -c touch /a']))).toEqual([
     'ExecStartPre=/bin/sh -c rm -r /var/lib/kv',
   ])
+})
+
+test.each([
+  ['a script', '#!/bin/sh\netcd\n'],
+  ["Ubuntu's cloud-config", '#cloud-config\nruncmd: [etcd]\n'],
+])('%s can be replaced by a unit in each format that the advice names', (_, text) => {
+  const butane = `variant: flatcar\nversion: 1.0.0\nsystemd: ${JSON.stringify(JSON.parse(ignition(ETCD)).systemd)}\n`
+
+  expect(run(strictly(text)).warnings.at(-1)?.message).toContain('cloud-config, Butane or Ignition')
+  for (const followed of [{ kv: ETCD }, butane, ignition(ETCD)])
+    expect(run(strictly(followed)).failures).toEqual([])
 })
 
 test('a service with `podman run` passes', () => {

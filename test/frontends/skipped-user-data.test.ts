@@ -59,6 +59,7 @@ test.each([
   [TMPFILES, { kv: ETCD, [TMPFILES]: 'd /var/lib/kv 0700 etcd etcd 10d' }],
   ['empties /run', { kv: 'ExecStart=/usr/bin/etcd --data-dir=/run/etcd' }],
   ['empties /tmp', { kv: docker('--net=host -v /tmp/a:/data') }],
+  ['empties /run', { kv: docker('--net=host -v /a:/data -v /run/b:/data/kv/member') }],
   ['empties /run', { kv: `${WRAPPER}\nEnvironment=ETCD_DATA_DIR=/run/etcd` }],
   ['/etc/fstab', { kv: ETCD, '/etc/fstab': '/dev/a / ext4\ntmpfs /var/lib/kv tmpfs' }],
   [

@@ -18,7 +18,7 @@ import type { RunWarning } from './failure.ts'
 const ETCD2: Omission = {
   item: 'etcd2',
   what: 'etcd 2',
-  fix: `etcd ${ETCD2_VERSION} runs instead, with the v2 API enabled. Choose a simulated version`,
+  fix: `etcd ${ETCD2_VERSION} runs instead, with the v2 API enabled. Replace it and its settings with a service whose ExecStart= is /usr/bin/etcd, and set "etcd-version"`,
 }
 
 const HOSTS: Omission = {

@@ -31,8 +31,10 @@ interface EtcdContainer {
   readonly command: Command
   /** The image tag without a leading `v`, such as `3.5.16`. `latest` if there is none. */
   readonly imageTag: string
-  /** Where the host keeps etcd's data. Undefined if it is lost with the container. */
-  readonly hostDataDir: string | undefined
+  /** Where the host keeps the data directory, and each volume in it. Empty if data is lost with the container. */
+  readonly hostDataDirs: readonly string[]
+  /** The program that the container runs in place of etcd, and that is assumed to start it. */
+  readonly launcher: string | undefined
   /** The settings that the conversion loses. */
   readonly skipped: readonly Omission[]
 }
@@ -149,20 +151,27 @@ function toContainer(spec: ContainerSpec, files: Files, mapsToHost: boolean): Et
   const setting = (flag: string) => readEffectiveSetting(flag, flags, environment, configFile)
   const dataDir = setting('data-dir') ?? ''
   const volumes = listVolumes(options)
-  const isKept = [
-    findVolume(volumes, dataDir),
-    ...volumes.filter(({ inside }) => isWithin(inside, `${dataDir}/member`)),
-  ].every((volume) => volume?.isPersistent === true)
+  const dataDirs = [
+    dataDir,
+    ...volumes.map(({ inside }) => inside).filter((one) => isWithin(one, `${dataDir}/member`)),
+  ]
+  const isKept = dataDirs.every((one) => findVolume(volumes, one)?.isPersistent === true)
   // The ports in a configuration file are not rewritten.
   const ports = listPublishedPorts(options).filter(
     ({ inside, host, isLoopback }) => !isLoopback && (configFile === undefined || inside === host),
   )
+  const launcher = findLauncher(spec)
   const skipped = [
-    ...listSkippedOptions(spec),
+    ...options
+      .filter(([name]) => !KNOWN_OPTION.test(name))
+      .map(([name]) => ({ item: name, what: `option ${name}`, fix: 'Remove it' })),
+    ...(launcher === undefined
+      ? []
+      : [{ item: launcher, what: `command ${launcher}`, fix: 'Run etcd directly' }]),
     ...(isReachable(options, ports, setting) ? [] : [OWN_NETWORK]),
     ...(isKept ? [] : [OWN_DATA_DIRECTORY]),
   ]
-  return { command, imageTag, hostDataDir: isKept ? toHost(dataDir) : undefined, skipped }
+  return { command, imageTag, hostDataDirs: isKept ? dataDirs.map(toHost) : [], launcher, skipped }
 }
 
 /** Reads a setting from etcd's configuration file if it has one, since that replaces all flags and variables. */
@@ -193,13 +202,9 @@ const OWN_DATA_DIRECTORY: Omission = {
   fix: 'Set --data-dir to a path on a writable volume',
 }
 
-function listSkippedOptions({ words, options }: ContainerSpec): readonly Omission[] {
-  const skipped = options
-    .filter(([name]) => !KNOWN_OPTION.test(name))
-    .map(([name]) => ({ item: name, what: `option ${name}`, fix: 'Remove it' }))
+function findLauncher({ words, options }: ContainerSpec): string | undefined {
   const [program = 'etcd'] = [...valuesOf(options, '--entrypoint', '--exec'), ...words]
-  if (/^-|(^|\/)etcd$/.test(program)) return skipped
-  return [...skipped, { item: program, what: `command ${program}`, fix: 'Run etcd directly' }]
+  return /^-|(^|\/)etcd$/.test(program) ? undefined : program
 }
 
 /** A port on which etcd listens at every address. */

@@ -18,6 +18,8 @@ export interface EtcdCommand extends StartOptions {
   readonly etcdVersion?: EtcdVersion | undefined
   /** The tag of the container image that the command selects. */
   readonly imageTag?: string | undefined
+  /** The program of a container that receives the arguments, if it is not etcd itself. */
+  readonly launcher?: string | undefined
 }
 
 /**
@@ -36,7 +38,7 @@ export function toEtcdCommand(
   const { program: executable, args, environment } = container?.command ?? command
   if (!isEtcdExecutable(executable)) return undefined
   const env = new Map(environment)
-  const etcd = { executable, args, env, files: new Map(files) }
+  const etcd = { executable, args, env, files: new Map(files), launcher: container?.launcher }
   if (executable === 'etcd2') {
     env.set('ETCD_ENABLE_V2', 'true')
     return { ...etcd, etcdVersion: ETCD2_VERSION }

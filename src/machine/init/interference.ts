@@ -23,7 +23,7 @@ export const listDataDirs = (units: Units, files: Files): readonly string[] =>
       const etcd = toEtcdCommand(command, unit, files)
       if (etcd === undefined) return []
       const container = unwrapEtcdContainer(command, unit, files)
-      if (container !== undefined) return container.hostDataDir ?? []
+      if (container !== undefined) return container.hostDataDirs
       // The wrapper mounts the directory that the unit's variable names into its container.
       if (etcd.executable === 'etcd-wrapper')
         return command.environment.get('ETCD_DATA_DIR') ?? '/var/lib/etcd'

@@ -251,14 +251,14 @@ function examineFiles(
     // A downloaded program is judged as a command.
     .map(({ key, value }) => (key.startsWith('Exec') ? value.replace(/^\S+/, '') : value))
     .flatMap((value) => [...listPaths(value), ...value.split(' ').map(toUnitPath)])
+  const dataDirs = listDataDirs(related, files)
   const isRelated = (name: string) => related.some((unit) => unit.name === name)
   const needed = omitted.filter(
     (path) =>
       (!hasEtcd && /etcd|\.(sh|service)$/.test(path)) ||
       path.split('/').some((name) => isRelated(name.replace(/\.(d|wants|requires)$/, ''))) ||
-      named.some((one) => isWithin(one, path)),
+      [...named, ...dataDirs].some((one) => isWithin(one, path)),
   )
-  const dataDirs = listDataDirs(related, files)
   const findFix = (path: string, content: string): string | undefined => {
     if (path.endsWith('.mount') || path === '/etc/fstab') {
       const mountPoint = path.endsWith('.mount') ? /^\s*Where=(\S+)/gm : /^[^#\s]+[ \t]+(\/\S+)/gm
@@ -277,9 +277,17 @@ function examineFiles(
     // A Kubernetes manifest, a Compose file or a Quadlet.
     return !hasEtcd && /\bimage"?[=:].*etcd/i.test(content) ? FOR_LAUNCHER : undefined
   }
-  const inline = 'Write it inline, without a remote source, a link or "append"'
+  // Only a link can be both omitted and a directory.
+  const isDirectory = (path: string) =>
+    dataDirs.includes(path) || [...named, ...dataDirs].some((one) => one.startsWith(`${path}/`))
   return [
-    ...[...configs, ...needed].map((path) => ({ item: path, what: path, fix: inline })),
+    ...[...configs, ...needed].map((path) => ({
+      item: path,
+      what: path,
+      fix: isDirectory(path)
+        ? 'Remove the link, and use the directory that it points to'
+        : 'Write it inline, without a remote source, a link or "append"',
+    })),
     ...[...files].flatMap(([path, content]) => {
       const fix = findFix(path, content)
       return fix === undefined ? [] : { item: path, what: path, fix }

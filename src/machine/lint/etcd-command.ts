@@ -114,9 +114,12 @@ const listEnvironmentFiles = (unit: UnitDefinition): readonly string[] =>
   unit.environmentFiles.map((path) => path.replace(/^-/, ''))
 
 /** Reports the flags that the version lacks. Unlike etcd, continues after the first. */
-function findUnknownFlags({ args, executable }: EtcdCommand, flags: KnownFlags): Finding[] {
-  // A subcommand, such as `gateway` or `grpc-proxy`, has other flags.
-  if (/^[^-]/.test(args[0] ?? '')) return []
+function findUnknownFlags(
+  { args, executable, launcher }: EtcdCommand,
+  flags: KnownFlags,
+): Finding[] {
+  // Another program has other flags, and so has a subcommand such as `gateway` or `grpc-proxy`.
+  if (launcher !== undefined || /^[^-]/.test(args[0] ?? '')) return []
   const unknown = new Set<string>()
   for (let index = 0; index < args.length && args[index] !== '--'; index += 1) {
     const [, name] = /^--?([a-z][\w.-]*)(?:=|$)/i.exec(args[index] ?? '') ?? []

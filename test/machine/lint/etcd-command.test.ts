@@ -54,6 +54,8 @@ describe.each([
     `${DOCKER} ${IMAGE}:v3.4.30 etcd --tls-min-version=TLS1.3`,
     `${DOCKER} ${IMAGE}:v3.10.0 etcd --future`,
     `${DOCKER} ${IMAGE}:v3.5.9 etcdctl --endpoints=a:2379 get a`,
+    `${DOCKER} ${IMAGE}:v3.5.9 /opt/join --peers=a`,
+    `${DOCKER} --entrypoint=/opt/join ${IMAGE}:v2.3.8 --tag=a`,
   ])('accepts %s', (command) => {
     expect(lint(format(command))).toEqual([])
   })
