@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { check, simulate } from '../../src/frontends/testing/testing.ts'
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
 import { serializeScenario } from '../../src/harness/scenario/serialize/serialize.ts'
-import { runScenario, type ScenarioInput, scenario } from '../../src/index.ts'
+import { runScenario, type ScenarioInput, Simulation, scenario, seconds } from '../../src/index.ts'
 import { etcdsim, writeTempFile } from './cli/run-cli.ts'
 import { cloudConfig, docker, ETCD, FETCH } from './cloud-config.ts'
 
@@ -184,7 +184,12 @@ describe.each<[string, Entries]>([
   ['ExecStart=/opt/run', { kv: 'ExecStart=/opt/run', '/opt/run': '#!/bin/sh\nexec etcd' }],
 ])('%s, which starts the only etcd,', (item, entries) => {
   test('is not accepted, and the warning does not offer that', () => {
-    const { failures, warnings } = run({ ...strictly(entries, [item]), 'allow-etcd-failure': true })
+    const { failures, warnings } = run({
+      // The etcd of the discovery service does not count.
+      ...strictly({ ...entries, '/a': 'https://discovery.etcd.io/a' }, [item]),
+      discovery: { members: 1 },
+      'allow-etcd-failure': true,
+    })
 
     expect(failures).not.toEqual([])
     expect(warnings).toMatchObject([{ subject: item }])
@@ -193,16 +198,64 @@ describe.each<[string, Entries]>([
   })
 })
 
-test("a helper in the machine's image counts as installed once it is accepted", () => {
-  const entries = {
-    kv: `${NEEDS_CERTS}\nAfter=certs.service`,
-    certs: 'Type=oneshot\nExecStart=/opt/bin/fetch-certs',
-  }
+const AFTER_CERTS = `${NEEDS_CERTS}\nAfter=certs.service`
+
+test.each([
+  ['certs.service', { kv: AFTER_CERTS, certs: 'Type=oneshot\nExecStart=/opt/bin/fetch-certs' }],
+  ['ExecStartPre=/opt/a', { kv: `ExecStartPre=/opt/a\n${ETCD}` }],
+  // A unit that names etcd's program may start it, and so is no item.
+  ['ExecStart=/opt/a', { kv: AFTER_CERTS, certs: 'Type=oneshot\nExecStart=/opt/a /usr/bin/etcd' }],
+])("a program in the machine's image counts as installed once %s is accepted", (item, entries) => {
   const { failures, warnings } = run(strictly(entries))
 
   expect(failures).toMatchObject([{ kind: 'system' }])
-  expect(warnings.at(-1)?.message).toContain('add "certs.service"')
-  expect(run(strictly(entries, ['certs.service'])).failures).toEqual([])
+  expect(warnings.at(-1)?.message).toContain(`add "${item}"`)
+  expect(run(strictly(entries, [item])).failures).toEqual([])
+})
+
+test("a unit that runs etcd's wrapper is no item", () => {
+  expect(subjectsOf(strictly({ kv: `${WRAPPER}\nProtectSystem=full` }))).toEqual(['ProtectSystem'])
+})
+
+test("an accepted helper hides no warning of etcd's unit of the same name on another machine", () => {
+  const asHelper = {
+    a: `${ETCD}\n[Unit]\nWants=kv.service`,
+    kv: 'ExecStart=/bin/true\nProtectSystem=full',
+  }
+  const machines = [asHelper, HARDENED].map((entries, at) => ({
+    name: `m${at + 1}`,
+    'private-ipv4': `10.0.0.${at + 1}`,
+    'boot-at': `${at * 2}s`,
+    'user-data': cloudConfig(entries),
+  }))
+
+  expect(subjectsOf({ machines, 'allow-skipped': ['kv.service'], duration: '6s' })).toEqual([
+    'ProtectSystem',
+  ])
+})
+
+test('user-data is examined again if other user-data has left files in between', () => {
+  const starts = cloudConfig({ kv: ETCD }).replace(
+    'units:',
+    '$&\n  - { name: a.service, command: start }',
+  )
+  const writes = cloudConfig({ kv: ETCD, [`${UNITS}/a.service`]: DEFRAG.contents })
+  const steps = [writes, starts].map((text, at) => ({
+    at: `${at * 10 + 5}s`,
+    reboot: { machine: 'm1', 'user-data': text },
+  }))
+
+  expect(subjectsOf({ ...strictly(starts), steps, duration: '30s' })).toContain('a.service')
+})
+
+test('a fork keeps the open warnings, and the accepted ones stay accepted', () => {
+  const input = strictly({ kv: `${HARDENED.kv}\nPrivateTmp=true` }, ['PrivateTmp'])
+  const simulation = Simulation.start(scenario(input))
+  simulation.runUntil(seconds(5))
+
+  expect(simulation.fork().parts.notSimulated.warnings).toMatchObject([
+    { subject: 'ProtectSystem' },
+  ])
 })
 
 test("each shell command in etcd's unit is an item of its own", () => {
@@ -228,6 +281,12 @@ test('a service with `podman run` passes', () => {
   expect(run(strictly({ kv: CONTAINER.kv.replace('docker', 'podman') })).failures).toEqual([])
 })
 
+test("-p does not move a port in the host's network", () => {
+  const input = strictly({ kv: docker('--net=host -p 1:2379 -v /a:/data') })
+
+  expect(run({ ...input, steps: [{ at: '5s', etcdctl: 'put a b' }] }).failures).toEqual([])
+})
+
 test('each flag of etcd and each top-level key is an item', () => {
   const userData = `${cloudConfig({ kv: `${ETCD} --wal-dir=/a --host-whitelist=a` })}runcmd: [a]\nbootcmd: [a]\n`
   const input = { cluster: { size: 1, 'user-data': userData }, duration: '6s' } as const
@@ -239,10 +298,12 @@ test('each flag of etcd and each top-level key is an item', () => {
   ])
 })
 
-test('a data directory that a reboot would lose warns also without user-data', () => {
-  expect(
-    subjectsOf({ cluster: { size: 1, flags: ['--data-dir=/run/etcd'] }, duration: '6s' }),
-  ).toEqual(['/run/etcd'])
+test('a data directory that a reboot would lose warns also without user-data', async () => {
+  const input = { cluster: { size: 1, flags: ['--data-dir=/run/etcd'] }, duration: '6s' }
+  const file = writeTempFile('a.yaml', JSON.stringify(input))
+
+  expect(subjectsOf(input)).toEqual(['/run/etcd'])
+  expect((await etcdsim('validate', file)).out).toContain('add "/run/etcd"')
 })
 
 test('an accepted unit hides no warning of another one, and no failure', () => {
@@ -308,17 +369,22 @@ describe('an item that matches nothing', () => {
     expect(out).toContain('a.yaml:3:17')
   })
 
-  test('is no warning in a saved scenario, which may have been shrunk', () => {
+  test('is no warning in a saved scenario, which may have been shrunk', async () => {
     const saved = { release: '1.1.0', failure: 'expectation store' }
 
-    expect(subjectsOf({ ...strictly({ kv: ETCD }, ['a.service']), saved })).toEqual([])
+    const input = { ...strictly({ kv: ETCD }, ['a.service']), saved }
+    const file = writeTempFile('a.yaml', JSON.stringify(input))
+
+    expect(subjectsOf(input)).toEqual([])
+    expect(await etcdsim('validate', '--strict', file)).toMatchObject({ code: 0 })
   })
 
-  test('fails a strict test in TypeScript, unless an arbitrary has drawn the scenario', async () => {
+  test('fails a strict test in TypeScript, unless it has faults or an arbitrary has drawn the scenario', async () => {
     const input = { strict: true, cluster: 1, 'allow-skipped': ['a.service'] }
     const body = (world: { advance(time: string): Promise<unknown> }) => world.advance('1s')
 
     await expect(simulate(input, {}, body)).rejects.toThrow('No warning has the item')
+    await simulate(input, { faults: [{ at: '0s', pause: 'm1', duration: '100ms' }] }, body)
     await check(fc.constant(input), { seed: 1, runs: 1 })
   })
 })

@@ -10,6 +10,12 @@ const ETCDCTL = '[Service]\nExecStart=/usr/bin/etcdctl defrag'
 const WRAPPER = 'ExecStart=/usr/lib/flatcar/etcd-wrapper'
 const WIPE = 'ExecStopPost=/usr/bin/rm -rf /var/lib/kv $private_ipv4'
 
+const CONTAINER = docker('--net=host -v /a:/data')
+const DETACHED = docker('-d --name a --net host -v a:/data').replace('=', 'Pre=')
+const EARLIER = CONTAINER.replace('=', 'Pre=')
+const WITH_FILE = `EnvironmentFile=-/etc/kv.env\n${ETCD}`
+const PUBLISHED = docker('-p 2379:2379 -v /a:/data')
+
 const warningsOf = (userData: string) =>
   runScenario(
     scenario({ cluster: { size: 1, 'user-data': userData }, duration: '2s' }),
@@ -31,6 +37,33 @@ test.each([
   ['own network', { kv: docker('-p 2380:2380 -v /a:/data') }],
   ['own data directory', { kv: docker('--net=host -v /data:/a') }],
   ['own data directory', { kv: docker('--net=host -v /a:/data:ro') }],
+  ['own network', { kv: docker('--net=none -p 2379:2379 -v /a:/data') }],
+  ['own network', { kv: `${PUBLISHED} --listen-peer-urls=http://0.0.0.0:2380` }],
+  ['own network', { kv: PUBLISHED.replace(/ --listen.*/, '') }],
+  ['command /opt/a', { kv: docker('--entrypoint /opt/a --net=host -v /a:/data') }],
+  ['command /opt/etcd-join', { kv: CONTAINER.replace(' etcd ', ' /opt/etcd-join ') }],
+  [
+    'option --restart',
+    { kv: `${DETACHED.replace('-d', '-d --restart=always')}\nExecStart=docker wait a` },
+  ],
+  ['ExecStartPre=', { kv: `${EARLIER.replace('v3.5', 'v3.4')}\n${CONTAINER}` }],
+  ['ExecStartPre=', { kv: `${EARLIER} --force-new-cluster\n${CONTAINER}` }],
+  ['ExecStopPost=', { kv: `${CONTAINER.replace('Start', 'StopPost')}\n${CONTAINER}` }],
+  ['ExecStopPost=', { kv: `ExecStopPost=\n${WIPE}\nEnvironment=\n${ETCD}` }],
+  ['ExecStartPost=', { kv: `ExecStartPost=/bin/false\n${ETCD}` }],
+  ['ConditionKernelCommandLine=', { kv: `${ETCD}\n[Unit]\nConditionKernelCommandLine=a` }],
+  ['/opt/bin/chown', { kv: `ExecStartPre=/opt/bin/chown a /a\n${ETCD}` }],
+  ['/bin/truecrypt', { kv: `ExecStartPre=/bin/truecrypt\n${ETCD}` }],
+  [
+    'script ExecStartPre=mkdir',
+    { kv: `ExecStartPre=mkdir\n${ETCD}`, '/usr/local/bin/mkdir': '#!/bin/sh' },
+  ],
+  ['/bin/cp', { kv: WITH_FILE, a: 'ExecStart=/bin/cp /a /etc/kv.env' }],
+  ['/bin/cp', { kv: docker('--env-file /b --net=host -v /a:/data'), a: 'ExecStart=/bin/cp /c /b' }],
+  ['/bin/cp', { kv: ETCD, a: `ExecStart=/bin/cp /a ${UNITS}/kv.service.d/a.conf` }],
+  ['docker in a.service', { kv: WITH_FILE, a: 'ExecStart=docker run --env-file /etc/kv.env a' }],
+  ['docker in a.service', { kv: ETCD, a: 'ExecStart=docker run -v /var/lib/kv:/a a' }],
+  ['exec etcd in a.service', { kv: ETCD, a: "ExecStart=/bin/sh -c 'exec etcd'" }],
   ['option -d', { kv: docker('-d --net=host -v /a:/data') }],
   [
     'in b.service',
@@ -56,6 +89,9 @@ test.each([
   ['nft in a.service', { kv: ETCD, a: 'ExecStart=/usr/sbin/nft -f /etc/rules' }],
   ['/opt/fw', { kv: ETCD, a: 'ExecStart=/opt/fw', '/opt/fw': '#!/bin/sh\niptables -P INPUT DROP' }],
   [TMPFILES, { kv: ETCD, [TMPFILES]: 'R! /var/lib/kv' }],
+  [TMPFILES, { kv: ETCD, [TMPFILES]: 'D /var/lib/kv' }],
+  ['empties /var/run', { kv: ETCD.replace('lib', 'run') }],
+  ['empties /dev/shm', { kv: ETCD.replace('var/lib', 'dev//shm') }],
   [TMPFILES, { kv: ETCD, [TMPFILES]: 'd /var/lib/kv 0700 etcd etcd 10d' }],
   ['empties /run', { kv: 'ExecStart=/usr/bin/etcd --data-dir=/run/etcd' }],
   ['empties /tmp', { kv: docker('--net=host -v /tmp/a:/data') }],
@@ -74,6 +110,7 @@ test.each([
 test.each([
   ['mkdir and chown', { kv: `ExecStartPre=/bin/mkdir /a ; chown etcd /a\n${ETCD}` }],
   ['a command that is reset', { kv: `${WIPE}\nExecStopPost=\n${ETCD}` }],
+  ['the folder of an environment file', { kv: WITH_FILE, a: 'ExecStart=/bin/ls /etc' }],
   ['a unit with a similar name', { kv: ETCD, a: 'ExecStart=/bin/systemctl start kv-backup' }],
   ['etcdctl in a unit that is not started', { kv: ETCD, [`${UNITS}/a.service`]: ETCDCTL }],
   ['a rule of tmpfiles.d that creates', { kv: ETCD, [TMPFILES]: 'd /var/lib/kv 0700 etcd etcd -' }],
@@ -83,12 +120,7 @@ test.each([
     'mapped ports and volumes',
     { kv: `ExecStop=docker rm a\n${docker('--rm -p 1:2379 -v /a:/data:Z')}` },
   ],
-  [
-    'a followed container',
-    {
-      kv: `${docker('-d --name a --net host -v a:/data').replace('=', 'Pre=')}\nExecStart=docker wait a`,
-    },
-  ],
+  ['a followed container', { kv: `${DETACHED}\nExecStart=docker wait a` }],
 ])('does not warn of %s', (_, entries) => {
   expect(warningsOf(cloudConfig(entries))).toEqual([])
 })
@@ -98,6 +130,12 @@ test.each([
   ['/var/lib//kv/', true],
   ['/var/lib/a/../kv', true],
   ['/var/lib/k*', true],
+  ['/var/lib/k?', true],
+  ['/var/lib/[jk]v', true],
+  ['/var/lib/{a,kv}', true],
+  ['/var/lib/$$NAME', true],
+  ['$$ROOT/var/lib/kv', true],
+  ['of=/var/lib/kv/a', true],
   ['/var/lib', true],
   ['-C/var/lib/kv', true],
   ['/', false],
@@ -132,6 +170,7 @@ test.each([
   ['-p 2379', false],
   ['-p 10.10.10.1::2379', false],
   ['-p 2379:2379/udp', false],
+  ['-p published=2379,target=2379,protocol=udp', false],
   ['-p 3000-4000:2379', false],
   ['-p 127.0.0.1:2379:2379', false],
   ['-p [::1]:2379:2379', false],
@@ -150,7 +189,11 @@ test.each([
   ['-v /a:/data:ro -v /b:/data/kv', true],
   ['-v /data', false],
   ['-v /a:/dat', false],
+  ['-v /data:z', false],
   ['-v /a:/data:z,ro', false],
+  ['-v /a:/data:O', false],
+  ['--mount type=volume,dst=/data', false],
+  ['--mount type=bind,src=/a,dst=/data,readonly=1', false],
   ['-v /a:/data -v /b:/data/kv:ro', false],
   ['--mount type=bind,src=/a,dst=/data,ro', false],
   ['--mount type=tmpfs,target=/data', false],
@@ -160,6 +203,15 @@ test.each([
   expect(warningsOf(cloudConfig({ kv: docker(`--net=host ${option}`) }))).toEqual(
     keeps ? [] : [expect.stringContaining('own data directory')],
   )
+})
+
+test('maps no port in a configuration file', () => {
+  const kv = docker('-p 1:2379 -v /a:/data').replace(/--data.*/, '--config-file /a.yml')
+  const config = 'data-dir: /data\nlisten-client-urls: http://0.0.0.0:2379'
+
+  expect(warningsOf(cloudConfig({ kv, '/a.yml': config }))).toEqual([
+    expect.stringContaining('own network'),
+  ])
 })
 
 test('reads the settings of a container from its configuration file', () => {
@@ -180,6 +232,13 @@ test.each([
     [
       { name: 'a.service', content: ETCDCTL },
       { name: 'a.timer', command: 'start', content: '[Timer]\nOnBootSec=1h' },
+    ],
+  ],
+  [
+    'a.service',
+    [
+      { name: 'a.service', content: ETCDCTL },
+      { name: 'b.path', command: 'start', content: '[Path]\nPathExists=/a\nUnit=a.service' },
     ],
   ],
   ['iptables-restore.service', [{ name: 'iptables-restore.service', command: 'start' }]],
@@ -207,6 +266,22 @@ const units = [
   },
 ]
 
+const withRemoteFile = (path: string, systemd = { units }) =>
+  JSON.stringify({
+    ignition: { version: '3.0.0' },
+    systemd,
+    storage: { files: [{ path, contents: { source: 'https://a' } }] },
+  })
+
+test.each([
+  [`${UNITS}/kv.service.d/a.conf`, units],
+  ['/opt/start.sh', []],
+])('warns of the remote file %s, which no unit names', (path, units) => {
+  expect(warningsOf(`${withRemoteFile(path, { units })}\n`)).toEqual([
+    expect.stringContaining(path),
+  ])
+})
+
 test.each([
   [':8: ExecStopPost', cloudConfig({ kv: `${WIPE}\n${ETCD}` })],
   [':1: User-data that is a script', '#!/bin/sh\netcd\n'],
@@ -215,14 +290,7 @@ test.each([
     ':3: https://a/b.ign',
     `${BUTANE}ignition: { config: { merge: [{ source: "https://a/b.ign" }] } }\n`,
   ],
-  [
-    ':1: /a.env',
-    JSON.stringify({
-      ignition: { version: '3.0.0' },
-      systemd: { units },
-      storage: { files: [{ path: '/a.env', contents: { source: 'https://a' } }] },
-    }),
-  ],
+  [':1: /a.env', withRemoteFile('/a.env')],
 ])('validate and run give one warning, %s', async (part, userData) => {
   const { out, err } = await etcdsim('validate', writeTempFile('a.yaml', userData))
 
