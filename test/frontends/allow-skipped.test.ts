@@ -51,7 +51,13 @@ function ignition(kv: string, storage = {}, others: readonly object[] = [], conf
 }
 
 describe.each<
-  [item: string, entries: UserData, advice: string, followed: UserData, added?: ScenarioInput]
+  [
+    item: string,
+    entries: UserData,
+    advice: string,
+    followed: UserData,
+    added?: Partial<ScenarioInput>,
+  ]
 >([
   ['certs.service', { kv: NEEDS_CERTS, certs: FETCH }, 'Supply the files', { kv: ETCD, '/a': 'a' }],
   ['ProtectSystem', HARDENED, 'Remove it', { kv: ETCD }],
@@ -161,7 +167,7 @@ describe.each<
     { kv: ETCD },
     { 'etcd-version': '3.4' },
   ],
-])('the warning of %s (%#)', (item, entries, advice, followed, added?: ScenarioInput) => {
+])('the warning of %s (%#)', (item, entries, advice, followed, added?: Partial<ScenarioInput>) => {
   test('fails under strict, and prints its item and its advice', () => {
     const { failures, warnings } = run(strictly(entries))
 

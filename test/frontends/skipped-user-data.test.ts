@@ -189,7 +189,7 @@ test.each([
   ['-v /a:/data:ro -v /b:/data/kv', true],
   ['-v /data', false],
   ['-v /a:/dat', false],
-  ['-v /data:z', false],
+  ['-v /a:/data -v /data/kv:z', false],
   ['-v /a:/data:z,ro', false],
   ['-v /a:/data:O', false],
   ['--mount type=volume,dst=/data', false],
