@@ -3,15 +3,18 @@ import { describe, expect, test } from 'vitest'
 import { check, simulate } from '../../src/frontends/testing/testing.ts'
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
 import { serializeScenario } from '../../src/harness/scenario/serialize/serialize.ts'
-import { runScenario, type ScenarioInput, scenario } from '../../src/index.ts'
+import { runScenario, type ScenarioInput, Simulation, scenario, seconds } from '../../src/index.ts'
 import { etcdsim, writeTempFile } from './cli/run-cli.ts'
 import { cloudConfig, docker, ETCD, FETCH } from './cloud-config.ts'
 
 type Entries = Parameters<typeof cloudConfig>[0]
 
-const strictly = (entries: Entries, items: readonly string[] = []): ScenarioInput => ({
+/** Entries of a cloud-config, or the whole user-data. */
+type UserData = Entries | string
+
+const strictly = (data: UserData, items: readonly string[] = []): ScenarioInput => ({
   strict: true,
-  cluster: { size: 1, 'user-data': cloudConfig(entries) },
+  cluster: { size: 1, 'user-data': typeof data === 'string' ? data : cloudConfig(data) },
   'allow-skipped': [...items],
   duration: '6s',
 })
@@ -24,7 +27,38 @@ const HARDENED = { kv: `${ETCD}\nProtectSystem=full` }
 const CONTAINER = { kv: docker('--net=host -v /a:/data') }
 const QUADLET = { '/etc/containers/systemd/kv.container': '[Container]\nImage=quay.io/coreos/etcd' }
 
-describe.each<[item: string, entries: Entries, advice: string, followed: Entries]>([
+const UNITS = '/etc/systemd/system'
+const WITH_FILE = `EnvironmentFile=-/a\n${ETCD}`
+const INLINE = { files: [{ path: '/a', contents: { source: 'data:,A=a' } }] }
+const WRAPPER = 'ExecStart=/usr/lib/flatcar/etcd-wrapper'
+const ETCD2 = { kv: ETCD.replace('etcd', 'etcd2') }
+const MOUNTED = `${ETCD}\n[Unit]\nRequires=var.mount\nAfter=var.mount`
+const MOUNT = { [`${UNITS}/var.mount`]: '[Mount]\nWhat=/dev/a\nWhere=/var' }
+const DEFRAG = { name: 'a.service', contents: '[Service]\nExecStart=/usr/bin/etcdctl defrag' }
+const MKDIR = { name: 'a.service', contents: '[Service]\nType=oneshot\nExecStart=/bin/mkdir /a' }
+const TIMER = { name: 'a.timer', enabled: true, contents: '[Timer]\nOnBootSec=5s' }
+const link = (path: string) => ({ links: [{ path, target: '/srv' }] })
+
+/** Returns an Ignition config that starts `kv.service` with these lines. */
+function ignition(kv: string, storage = {}, others: readonly object[] = [], config = {}): string {
+  const contents = `[Service]\n${kv}\n[Install]\nWantedBy=multi-user.target`
+  const units = [{ name: 'kv.service', enabled: true, contents }, ...others]
+  return JSON.stringify(
+    { ignition: { version: '3.3.0', config }, storage, systemd: { units } },
+    null,
+    1,
+  )
+}
+
+describe.each<
+  [
+    item: string,
+    entries: UserData,
+    advice: string,
+    followed: UserData,
+    added?: Partial<ScenarioInput>,
+  ]
+>([
   ['certs.service', { kv: NEEDS_CERTS, certs: FETCH }, 'Supply the files', { kv: ETCD, '/a': 'a' }],
   ['ProtectSystem', HARDENED, 'Remove it', { kv: ETCD }],
   [
@@ -35,6 +69,18 @@ describe.each<[item: string, entries: Entries, advice: string, followed: Entries
   ],
   ['--restart', { kv: docker('--restart=always --net=host -v /a:/data') }, 'Remove it', CONTAINER],
   ['--network', { kv: docker('-v /a:/data') }, 'Use --network=host', CONTAINER],
+  [
+    '--network',
+    { kv: docker('-v /a:/data') },
+    'map each port',
+    { kv: docker('-p 2379:2379 -v /a:/data') },
+  ],
+  [
+    '/opt/join',
+    { kv: CONTAINER.kv.replace(' etcd ', ' /opt/join ') },
+    'Run etcd directly',
+    CONTAINER,
+  ],
   ['--volume', { kv: docker('--net=host') }, 'on a writable volume', CONTAINER],
   ['/run/kv', { kv: ETCD.replace('/var/lib', '/run') }, 'Keep the data on a disk', { kv: ETCD }],
   [
@@ -43,8 +89,85 @@ describe.each<[item: string, entries: Entries, advice: string, followed: Entries
     'Remove its rule',
     { kv: ETCD, '/etc/tmpfiles.d/a.conf': 'R /a' },
   ],
-  ['/etc/hosts', { kv: ETCD, '/etc/hosts': 'a' }, 'remove the file', { kv: ETCD }],
-])('the warning of %s', (item, entries, advice, followed) => {
+  [
+    '/etc/hosts',
+    { kv: ETCD, '/etc/hosts': 'a' },
+    'remove the file',
+    { kv: ETCD },
+    { machines: [{ name: 'm1', names: ['a'] }] },
+  ],
+  [
+    'runcmd',
+    `${cloudConfig({ kv: WITH_FILE })}runcmd: [touch /a]\n`,
+    'Supply the files',
+    { kv: WITH_FILE, '/a': '' },
+  ],
+  [
+    '/a',
+    ignition(WITH_FILE, { files: [{ path: '/a', contents: { source: 'https://a' } }] }),
+    'Write it inline',
+    ignition(WITH_FILE, INLINE),
+  ],
+  [
+    '/a',
+    ignition(WITH_FILE, { files: [{ path: '/a', append: [{ source: 'data:,A=a' }] }] }),
+    'Write it inline',
+    ignition(WITH_FILE, INLINE),
+  ],
+  ['/a', ignition(WITH_FILE, link('/a')), 'Write it inline', ignition(WITH_FILE, INLINE)],
+  [
+    'https://a',
+    ignition(ETCD, {}, [], { merge: [{ source: 'https://a' }] }),
+    'Write it inline',
+    ignition(ETCD, INLINE),
+  ],
+  [
+    '/var/lib/kv',
+    ignition(ETCD, link('/var/lib/kv')),
+    'use the directory',
+    ignition(ETCD.replace('/var/lib/kv', '/srv')),
+  ],
+  [
+    '/var/lib',
+    ignition(WRAPPER, link('/var/lib')),
+    'use the directory',
+    ignition(`Environment=ETCD_DATA_DIR=/srv/etcd\n${WRAPPER}`),
+  ],
+  [`${UNITS}/var.mount`, { kv: MOUNTED, ...MOUNT }, 'Remove the mount', { kv: MOUNTED }],
+  [
+    '/etc/fstab',
+    { kv: ETCD, '/etc/fstab': '/dev/a /var xfs\n/dev/b /b xfs' },
+    'Remove the mount',
+    { kv: ETCD, '/etc/fstab': '/dev/b /b xfs' },
+  ],
+  [
+    'a.service',
+    ignition(ETCD, {}, [DEFRAG, TIMER]),
+    'steps that do the same',
+    ignition(ETCD),
+    { steps: [{ at: '5s', etcdctl: { run: 'defrag --endpoints=127.0.0.1:2379', from: 'm1' } }] },
+  ],
+  [
+    `${UNITS}/a.timer`,
+    ignition(`${ETCD}\n[Unit]\nWants=a.service`, {}, [MKDIR, TIMER]),
+    'Supply the files',
+    ignition(ETCD, { directories: [{ path: '/a' }] }),
+  ],
+  [
+    'nftables.service',
+    ignition(ETCD, {}, [{ name: 'nftables.service', enabled: true }]),
+    'network.firewall',
+    ignition(ETCD),
+    { network: { firewall: [{ to: 'm1', port: 22 }] } },
+  ],
+  [
+    'etcd2',
+    ETCD2,
+    'is /usr/bin/etcd, and set "etcd-version"',
+    { kv: ETCD },
+    { 'etcd-version': '3.4' },
+  ],
+])('the warning of %s (%#)', (item, entries, advice, followed, added?: Partial<ScenarioInput>) => {
   test('fails under strict, and prints its item and its advice', () => {
     const { failures, warnings } = run(strictly(entries))
 
@@ -58,7 +181,7 @@ describe.each<[item: string, entries: Entries, advice: string, followed: Entries
   })
 
   test('ends when its advice is followed', () => {
-    expect(run(strictly(followed)).failures).toEqual([])
+    expect(run({ ...strictly(followed), ...added }).failures).toEqual([])
   })
 })
 
@@ -67,7 +190,12 @@ describe.each<[string, Entries]>([
   ['ExecStart=/opt/run', { kv: 'ExecStart=/opt/run', '/opt/run': '#!/bin/sh\nexec etcd' }],
 ])('%s, which starts the only etcd,', (item, entries) => {
   test('is not accepted, and the warning does not offer that', () => {
-    const { failures, warnings } = run({ ...strictly(entries, [item]), 'allow-etcd-failure': true })
+    const { failures, warnings } = run({
+      // The etcd of the discovery service does not count.
+      ...strictly({ ...entries, '/a': 'https://discovery.etcd.io/a' }, [item]),
+      discovery: { members: 1 },
+      'allow-etcd-failure': true,
+    })
 
     expect(failures).not.toEqual([])
     expect(warnings).toMatchObject([{ subject: item }])
@@ -76,16 +204,64 @@ describe.each<[string, Entries]>([
   })
 })
 
-test("a helper in the machine's image counts as installed once it is accepted", () => {
-  const entries = {
-    kv: `${NEEDS_CERTS}\nAfter=certs.service`,
-    certs: 'Type=oneshot\nExecStart=/opt/bin/fetch-certs',
-  }
+const AFTER_CERTS = `${NEEDS_CERTS}\nAfter=certs.service`
+
+test.each([
+  ['certs.service', { kv: AFTER_CERTS, certs: 'Type=oneshot\nExecStart=/opt/bin/fetch-certs' }],
+  ['ExecStartPre=/opt/a', { kv: `ExecStartPre=/opt/a\n${ETCD}` }],
+  // A unit that names etcd's program may start it, and so is no item.
+  ['ExecStart=/opt/a', { kv: AFTER_CERTS, certs: 'Type=oneshot\nExecStart=/opt/a /usr/bin/etcd' }],
+])("a program in the machine's image counts as installed once %s is accepted", (item, entries) => {
   const { failures, warnings } = run(strictly(entries))
 
   expect(failures).toMatchObject([{ kind: 'system' }])
-  expect(warnings.at(-1)?.message).toContain('add "certs.service"')
-  expect(run(strictly(entries, ['certs.service'])).failures).toEqual([])
+  expect(warnings.at(-1)?.message).toContain(`add "${item}"`)
+  expect(run(strictly(entries, [item])).failures).toEqual([])
+})
+
+test("a unit that runs etcd's wrapper is no item", () => {
+  expect(subjectsOf(strictly({ kv: `${WRAPPER}\nProtectSystem=full` }))).toEqual(['ProtectSystem'])
+})
+
+test("an accepted helper hides no warning of etcd's unit of the same name on another machine", () => {
+  const asHelper = {
+    a: `${ETCD}\n[Unit]\nWants=kv.service`,
+    kv: 'ExecStart=/bin/true\nProtectSystem=full',
+  }
+  const machines = [asHelper, HARDENED].map((entries, at) => ({
+    name: `m${at + 1}`,
+    'private-ipv4': `10.0.0.${at + 1}`,
+    'boot-at': `${at * 2}s`,
+    'user-data': cloudConfig(entries),
+  }))
+
+  expect(subjectsOf({ machines, 'allow-skipped': ['kv.service'], duration: '6s' })).toEqual([
+    'ProtectSystem',
+  ])
+})
+
+test('user-data is examined again if other user-data has left files in between', () => {
+  const starts = cloudConfig({ kv: ETCD }).replace(
+    'units:',
+    '$&\n  - { name: a.service, command: start }',
+  )
+  const writes = cloudConfig({ kv: ETCD, [`${UNITS}/a.service`]: DEFRAG.contents })
+  const steps = [writes, starts].map((text, at) => ({
+    at: `${at * 10 + 5}s`,
+    reboot: { machine: 'm1', 'user-data': text },
+  }))
+
+  expect(subjectsOf({ ...strictly(starts), steps, duration: '30s' })).toContain('a.service')
+})
+
+test('a fork keeps the open warnings, and the accepted ones stay accepted', () => {
+  const input = strictly({ kv: `${HARDENED.kv}\nPrivateTmp=true` }, ['PrivateTmp'])
+  const simulation = Simulation.start(scenario(input))
+  simulation.runUntil(seconds(5))
+
+  expect(simulation.fork().parts.notSimulated.warnings).toMatchObject([
+    { subject: 'ProtectSystem' },
+  ])
 })
 
 test("each shell command in etcd's unit is an item of its own", () => {
@@ -96,8 +272,25 @@ test("each shell command in etcd's unit is an item of its own", () => {
   ])
 })
 
+test.each([
+  ['a script', '#!/bin/sh\netcd\n'],
+  ["Ubuntu's cloud-config", '#cloud-config\nruncmd: [etcd]\n'],
+])('%s can be replaced by a unit in each format that the advice names', (_, text) => {
+  const butane = `variant: flatcar\nversion: 1.0.0\nsystemd: ${JSON.stringify(JSON.parse(ignition(ETCD)).systemd)}\n`
+
+  expect(run(strictly(text)).warnings.at(-1)?.message).toContain('cloud-config, Butane or Ignition')
+  for (const followed of [{ kv: ETCD }, butane, ignition(ETCD)])
+    expect(run(strictly(followed)).failures).toEqual([])
+})
+
 test('a service with `podman run` passes', () => {
   expect(run(strictly({ kv: CONTAINER.kv.replace('docker', 'podman') })).failures).toEqual([])
+})
+
+test("-p does not move a port in the host's network", () => {
+  const input = strictly({ kv: docker('--net=host -p 1:2379 -v /a:/data') })
+
+  expect(run({ ...input, steps: [{ at: '5s', etcdctl: 'put a b' }] }).failures).toEqual([])
 })
 
 test('each flag of etcd and each top-level key is an item', () => {
@@ -111,10 +304,12 @@ test('each flag of etcd and each top-level key is an item', () => {
   ])
 })
 
-test('a data directory that a reboot would lose warns also without user-data', () => {
-  expect(
-    subjectsOf({ cluster: { size: 1, flags: ['--data-dir=/run/etcd'] }, duration: '6s' }),
-  ).toEqual(['/run/etcd'])
+test('a data directory that a reboot would lose warns also without user-data', async () => {
+  const input = { cluster: { size: 1, flags: ['--data-dir=/run/etcd'] }, duration: '6s' }
+  const file = writeTempFile('a.yaml', JSON.stringify(input))
+
+  expect(subjectsOf(input)).toEqual(['/run/etcd'])
+  expect((await etcdsim('validate', file)).out).toContain('add "/run/etcd"')
 })
 
 test('an accepted unit hides no warning of another one, and no failure', () => {
@@ -180,17 +375,22 @@ describe('an item that matches nothing', () => {
     expect(out).toContain('a.yaml:3:17')
   })
 
-  test('is no warning in a saved scenario, which may have been shrunk', () => {
+  test('is no warning in a saved scenario, which may have been shrunk', async () => {
     const saved = { release: '1.1.0', failure: 'expectation store' }
 
-    expect(subjectsOf({ ...strictly({ kv: ETCD }, ['a.service']), saved })).toEqual([])
+    const input = { ...strictly({ kv: ETCD }, ['a.service']), saved }
+    const file = writeTempFile('a.yaml', JSON.stringify(input))
+
+    expect(subjectsOf(input)).toEqual([])
+    expect(await etcdsim('validate', '--strict', file)).toMatchObject({ code: 0 })
   })
 
-  test('fails a strict test in TypeScript, unless an arbitrary has drawn the scenario', async () => {
+  test('fails a strict test in TypeScript, unless it has faults or an arbitrary has drawn the scenario', async () => {
     const input = { strict: true, cluster: 1, 'allow-skipped': ['a.service'] }
     const body = (world: { advance(time: string): Promise<unknown> }) => world.advance('1s')
 
     await expect(simulate(input, {}, body)).rejects.toThrow('No warning has the item')
+    await simulate(input, { faults: [{ at: '0s', pause: 'm1', duration: '100ms' }] }, body)
     await check(fc.constant(input), { seed: 1, runs: 1 })
   })
 })
