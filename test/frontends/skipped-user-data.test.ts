@@ -120,6 +120,7 @@ test.each([
     'mapped ports and volumes',
     { kv: `ExecStop=docker rm a\n${docker('--rm -p 1:2379 -v /a:/data:Z')}` },
   ],
+  ['an entry point that is cleared', { kv: docker('--entrypoint= --net=host -v /a:/data') }],
   ['a followed container', { kv: `${DETACHED}\nExecStart=docker wait a` }],
 ])('does not warn of %s', (_, entries) => {
   expect(warningsOf(cloudConfig(entries))).toEqual([])

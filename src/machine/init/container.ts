@@ -80,8 +80,8 @@ export function unwrapEtcdContainer(
   const { options, rest } = parseOptions(args.slice(1))
   const image = ETCD_IMAGE.exec(rest[0] ?? '')
   if (image === null) return undefined
-  const entrypoint = options.find(([option]) => option === '--entrypoint')?.[1] ?? rest[1] ?? ''
-  if (OTHER_PROGRAM.test(entrypoint)) return undefined
+  const words = rest.slice(1)
+  if (OTHER_PROGRAM.test(findProgram(options, words))) return undefined
   const environment = new Map<string, string>()
   for (const [option, value] of options) {
     if (option === '--env-file') addFile(environment, files.get(value))
@@ -90,7 +90,7 @@ export function unwrapEtcdContainer(
     const inherited = command.environment.get(value)
     addVariable(environment, inherited === undefined ? value : `${value}=${inherited}`)
   }
-  return toContainer({ path, image, words: rest.slice(1), environment, options }, files, true)
+  return toContainer({ path, image, words, environment, options }, files, true)
 }
 
 function unwrapFollowedContainer(
@@ -202,8 +202,12 @@ const OWN_DATA_DIRECTORY: Omission = {
   fix: 'Set --data-dir to a path on a writable volume',
 }
 
+/** Returns the first word of a container's command. An empty entry point only clears that of the image. */
+const findProgram = (options: readonly Option[], words: readonly string[]): string =>
+  [...valuesOf(options, '--entrypoint', '--exec'), ...words].find((word) => word !== '') ?? 'etcd'
+
 function findLauncher({ words, options }: ContainerSpec): string | undefined {
-  const [program = 'etcd'] = [...valuesOf(options, '--entrypoint', '--exec'), ...words]
+  const program = findProgram(options, words)
   return /^-|(^|\/)etcd$/.test(program) ? undefined : program
 }
 
