@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Browser, Page } from '../../scripts/tools/playwright.ts'
-import { goToEnd, goToStep, openPage, startBrowser } from './browser.ts'
+import { goToEnd, goToStep, openPage, PAGE, settled, shownRun, startBrowser } from './browser.ts'
 
 let browser: Browser
 
@@ -128,4 +128,51 @@ test('counts a lease down on the leader, restarts it on the next one and crosses
   expect(await leasesAt(4)).toEqual(['/jobTTL 11 s', '/jobno countdown'])
   expect(await page.getByTestId('m1').textContent()).toContain('power')
   expect(await leasesAt(5)).toEqual(['/joblease ended', '/joblease ended'])
+})
+
+test('crosses out a discovery service that is down, and draws the request that fails', async () => {
+  const { page } = await openPage(
+    browser,
+    '#s=new-cluster&steps=[{"at":"7s","discovery":"refusing"}]',
+  )
+  const cross = page.getByTestId('service-outage').locator('.cross')
+  await goToStep(page, 1)
+  expect(await cross.count()).toBe(0)
+
+  await goToStep(
+    page,
+    await page.evaluate<number>(
+      'etcdsim.currentRun.value.playback.stops.findIndex(({ clauses }) => clauses[0]?.text === "it exits") + 1',
+    ),
+  )
+
+  expect(await cross.count()).toBe(1)
+  expect(await page.locator('svg.picture .path.undelivered').count()).toBe(1)
+  expect(await page.locator('svg.picture').textContent()).toContain('refused')
+})
+
+test('warns of a split brain only until the clusters have merged', async () => {
+  const { page } = await openPage(browser, '#s=split-brain&steps=[{"at":"135s","reboot":"m5"}]')
+  await goToStep(page, 5)
+  expect(await page.locator('svg.picture').textContent()).toContain('split-brain')
+
+  await goToEnd(page)
+
+  expect(await page.locator('svg.picture').textContent()).not.toContain('split-brain')
+})
+
+test('keeps the keys that are pressed while a link with steps loads', async () => {
+  const address = '#s=new-cluster&steps=[{"at":"7s","discovery":"refusing"}]'
+  const { page } = await openPage(browser, address)
+  await page.keyboard.press('ArrowRight')
+  const expected = await shownRun(page)
+  const early = await page.context().newPage()
+  await early.addInitScript(
+    `addEventListener('DOMContentLoaded', () => setTimeout(() => dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowRight' }))))`,
+  )
+
+  await early.goto(new URL(address, PAGE).href)
+  await settled(early)
+
+  expect(await shownRun(early)).toEqual(expected)
 })

@@ -179,7 +179,9 @@ describe('the frame at rest shows', () => {
     await actOn(page, 'discovery', 'Crash')
 
     expect(await page.getByTestId('discovery').textContent()).toMatch(/no power.*10\.10\.10\.4/)
-    expect(await captionOf(page)).toMatch(/^discovery loses power\..* m4 keeps trying to start\.$/)
+    expect(await captionOf(page)).toMatch(
+      /^The discovery service loses power\..* m4 keeps trying to start\.$/,
+    )
   })
 })
 

@@ -243,10 +243,20 @@ export function formatAction(action: Action): string {
 const formatId = ({ id }: Fault): string => (id === undefined ? '' : ` (${id})`)
 
 /** Formats the end of a timed fault, e.g. `healed: partition: m1 | m2, m3`. */
-export const formatHealedFault = (fault: Fault): string =>
-  fault.kind === 'replace-member'
-    ? `${fault.machine} may join again${formatId(fault)}`
-    : `healed: ${FORMATS[fault.kind].format(fault as never)}${formatId(fault)}`
+export const formatHealedFault = (fault: Fault): string => `${formatEnd(fault)}${formatId(fault)}`
+
+function formatEnd(fault: Fault): string {
+  switch (fault.kind) {
+    case 'replace-member':
+      return `${fault.machine} may join again`
+    case 'discovery':
+      return 'the discovery service is available again'
+    case 'partition-oneway':
+      return `packets from ${fault.from} to ${fault.to} arrive again`
+    default:
+      return `healed: ${FORMATS[fault.kind].format(fault as never)}`
+  }
+}
 
 /**
  * Returns true if a walkthrough shows the action as a full-width row. Power, clock and client

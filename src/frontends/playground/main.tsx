@@ -164,10 +164,13 @@ async function restoreSelection(urlState: UrlState): Promise<void> {
   selectedMachine.value = known(urlState.selectedMachine) ?? viewpointMachine
 }
 
-// Hide the run that is built into the page if the URL requests another scenario.
-const requested = parseStart(location.hash)?.runSpec.scenarioName
-if (requested !== undefined && requested !== runSpec.value.scenarioName)
-  loadingScenario.value = requested
+// Hide the run that is built into the page if the URL requests another scenario, or adds steps.
+const requested = parseStart(location.hash)?.runSpec
+if (
+  requested &&
+  (requested.scenarioName !== runSpec.value.scenarioName || requested.steps.length > 0)
+)
+  loadingScenario.value = requested.scenarioName
 const app = document.getElementById('app')
 if (app !== null) render(<Page />, app)
 performance.mark('shown')

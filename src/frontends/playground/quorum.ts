@@ -3,7 +3,7 @@
 
 import type { Frame } from '../../analysis/render/playback/frames.ts'
 import type { Playback } from '../../analysis/render/playback/playback.ts'
-import { listClusters } from '../../analysis/render/playback/raft-logs.ts'
+import { areApart, hasLog, listClusters } from '../../analysis/render/playback/raft-logs.ts'
 import { membersAt } from '../../analysis/render/playback/raft-state.ts'
 import { formatQuorumSize, isMajority } from '../../base/majority.ts'
 import { findCurrentAt } from '../../base/sorted.ts'
@@ -46,6 +46,22 @@ export function clustersAt({ raft, history }: Playback, frame: Frame): readonly 
       voters: members.filter((name) => voters.includes(name)),
       voterCount: (followed?.voterIds ?? voters).length,
     }
+  })
+}
+
+/**
+ * Returns the violations that a picture of the frame may name. One that involves several clusters ends
+ * when only one is left, because the machines of the others have moved to it or lost their disks.
+ */
+export function violationsAt({ raft, violations }: Playback, frame: Frame) {
+  const changes = raft?.clusterChanges ?? []
+  const states = membersAt(raft, frame)
+  return violations.filter(({ seq, t, machines }) => {
+    if (seq > frame.seq) return false
+    // A new cluster has no log in its first instants, so only a later loss of the disk counts.
+    const isWiped = (name: string) => (states.get(name)?.t ?? t) > t && !hasLog(states.get(name))
+    const remaining = Object.keys(frame.actors).filter((name) => !isWiped(name))
+    return !areApart(machines, changes, seq) || areApart(remaining, changes, frame.seq)
   })
 }
 

@@ -10,6 +10,7 @@ import {
   type KeyEvent,
 } from '../../analysis/render/playback/key-events.ts'
 import type { Playback } from '../../analysis/render/playback/playback.ts'
+import { findStopEvents } from '../../analysis/render/playback/raft-frames.ts'
 import type { PlaybackStep } from '../../analysis/render/playback/steps.ts'
 import { findCurrentAt } from '../../base/sorted.ts'
 import { ms, type SimTime, seconds } from '../../base/time.ts'
@@ -33,9 +34,13 @@ export const listRestTimes = (steps: readonly AddedStep[]): readonly SimTime[] =
  * Returns the key events that are captions, each with the time at which it ends. For a machine in a
  * restart loop, each distinct failure is reported once, and the exits that follow are left out.
  */
-function listKeyEvents({ trace, scenario }: Run, { history }: Playback): readonly KeyEvent[] {
+function listKeyEvents(
+  { trace, scenario }: Run,
+  { history, frames }: Playback,
+): readonly KeyEvent[] {
   const events = [...trace.unrepeated()]
-  const all = findKeyEvents(events, new Set(scenario.machines.map(({ name }) => name)), history)
+  const names = new Set(scenario.machines.map(({ name }) => name))
+  const all = [...findKeyEvents(events, names, history), ...findStopEvents(frames, events)]
   const failures = new Map<string | null, string[]>()
   return events.flatMap(({ seq, t, machine, event: { kind } }) => {
     if (kind === 'machine.powered-on' || kind === 'raft.became-follower') failures.set(machine, [])

@@ -7,7 +7,7 @@ import type { UntimedStep } from './added-step.ts'
 import { EMBEDDED_ID, type EmbeddedContent } from './embedded.ts'
 import type { Lesson } from './lesson.ts'
 import type { PlaygroundRun } from './play.ts'
-import { describeQuorum } from './quorum.ts'
+import { describeQuorum, violationsAt } from './quorum.ts'
 import type { RunSpec } from './run-spec.ts'
 import { sandboxOf } from './sandbox.ts'
 
@@ -140,10 +140,12 @@ export const stepIndex = computed(() => stepIndexAt(playback.value.stops, cursor
 export const violations = computed(() =>
   playback.value.violations.filter(({ seq }) => seq <= currentFrame.value.seq),
 )
-/** What the stage warns of: the latest violation or, until there is one, the latest injected bug. */
+/** What the stage warns of: the latest violation that still applies, or else the latest injected bug. */
 export const banner = computed(() => {
   const bug = playback.value.bugs.findLast(({ seq }) => seq <= currentFrame.value.seq)
-  return violations.value.at(-1) ?? (bug && { short: `bug: ${bug.name}`, machines: [] })
+  const violation = violationsAt(playback.value, currentFrame.value).at(-1)
+  if (violation !== undefined) return { ...violation, look: 'violation' }
+  return bug && { short: `bug: ${bug.name}`, machines: [], look: 'bug' }
 })
 /** The failures that the header, the caption and the timeline point to. */
 export const highlightedFailures = computed(() =>

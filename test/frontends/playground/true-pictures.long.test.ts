@@ -1,5 +1,9 @@
 import { describe, expect, test } from 'vitest'
-import { clustersAt } from '../../../src/frontends/playground/quorum.ts'
+import {
+  findClusterEvents,
+  readClusterHistory,
+} from '../../../src/analysis/render/playback/cluster-events.ts'
+import { clustersAt, violationsAt } from '../../../src/frontends/playground/quorum.ts'
 import { createReport } from '../../../src/harness/report/report.ts'
 import { Simulation } from '../../../src/index.ts'
 import { etcdsim, writeTempFile } from '../cli/run-cli.ts'
@@ -44,6 +48,34 @@ describe('a member that follows the leader of another cluster', () => {
     expect(playback.frames.at(-1)?.actors.m4?.status).toBe('stopped')
   })
 
+  test('has captions that name each cluster, and the member whose Raft has stopped', () => {
+    const { stops, frames } = playValid(spec).playback
+    const text = stops.map((one) => one.text).join(' ')
+    const stopped = stops.filter((one) => one.text.includes('Raft has stopped'))
+
+    expect(text).toContain('m2 is added to the cluster of m3 and m4.')
+    expect(text).toContain('m2 joins the cluster of m3.')
+    expect(stopped.map(({ last }) => frames[last]?.actors.m4?.status)).toEqual(['stopped'])
+  })
+
+  test('is said to return to a cluster in which it has been before', () => {
+    const followings = [
+      { t: 2, seq: 2, machine: 'm2', leader: 'm3' },
+      { t: 3, seq: 3, machine: 'm2', leader: 'm1' },
+    ]
+    const moves = [
+      { seq: 1, machine: 'm2', clusterId: 'of m1' },
+      ...followings.map((one) => ({ ...one, clusterId: `of ${one.leader}` })),
+    ]
+
+    const events = findClusterEvents([], { ...readClusterHistory(), followings }, new Set(), moves)
+
+    expect(events.map(({ text }) => text)).toEqual([
+      'm2 now follows m3, and so moves to the cluster of m3.',
+      'm2 now follows m1, and so returns to the cluster of m1.',
+    ])
+  })
+
   test('is in that cluster in the report too', () => {
     const run = Simulation.start(saveScenario(spec))
     run.runUntil(50_000_000)
@@ -58,7 +90,44 @@ describe('a member that follows the leader of another cluster', () => {
   })
 })
 
+test.each([
+  ['have merged', [{ at: '135s', reboot: 'm5' }], [false, true, false]],
+  ['stay apart', [], [false, true]],
+  [
+    'lose the disks of one',
+    [
+      { at: '134s', crash: ['m4', 'm5'] },
+      { at: '135s', wipe: 'm4' },
+      { at: '135s', wipe: 'm5' },
+    ],
+    [false, true, false],
+  ],
+])('a split brain may be named only while it lasts, if the clusters %s', (_, steps, expected) => {
+  const { playback } = playValid({ scenarioName: 'split-brain', steps })
+  const isNamed = playback.frames.map((frame) =>
+    violationsAt(playback, frame).some(({ invariant }) => invariant === 'one-cluster-per-token'),
+  )
+
+  expect(isNamed.filter((now, at) => now !== isNamed[at - 1])).toEqual(expected)
+})
+
 describe('generated captions', () => {
+  test('name all machines that get their power back together', () => {
+    expect(
+      captionsOf('cluster: 3\nsteps: [{ at: 8s, crash: [m1, m2], duration: 2s }]\nduration: 11s'),
+    ).toContain('m1 and m2 are powered on again.')
+  })
+
+  test('begin with the discovery service, not with the name of its host', () => {
+    expect(
+      captionsOf(`cluster: { size: 1, bootstrap: discovery }
+steps: [{ at: 8s, crash: discovery, duration: 2s }]
+duration: 11s`),
+    ).toContain(
+      'The discovery service loses power for 2s. The discovery service is powered on again.',
+    )
+  })
+
   test('say that the discovery service is back', () => {
     expect(
       captionsOf(`cluster: { size: 1, bootstrap: discovery }
@@ -93,6 +162,44 @@ cluster: { size: 3, bootstrap: discovery }
 steps: [{ at: 10s, remove-member: m3 }]
 duration: 14s`).match(/asks to remove m3|m3 is removed/g),
     ).toEqual(['asks to remove m3', 'm3 is removed'])
+  })
+})
+
+describe('the rows of walk', () => {
+  const walk = async (scenario: string) =>
+    (await etcdsim('walk', writeTempFile('rows.yaml', scenario), '--no-pause')).out
+
+  test('have one note for each end of a one-way partition, and say that the service is back', async () => {
+    const out = await walk(`cluster: { size: 3, bootstrap: discovery }
+steps:
+  - { at: 8s, partition-oneway: { from: [m1, m2], to: m3 }, duration: 1s }
+  - { at: 10s, discovery: silent, duration: 1s }
+duration: 12s`)
+
+    expect(out.match(/! .*/g)).toEqual([
+      '! one-way partition: packets from m1 and m2 to m3 are dropped for 1s',
+      '! packets from m1 and m2 to m3 arrive again',
+      '! the discovery service drops all packets for 1s',
+      '! the discovery service is available again',
+    ])
+  })
+
+  test('say that a removed member exits for that reason, and never that it follows', async () => {
+    const out = await walk('cluster: 3\nsteps: [{ at: 10s, remove-member: m3 }]\nduration: 25s')
+
+    expect(out.slice(out.indexOf('removes m3')).match(/FOLLOWER|exit \d.*/g)).toEqual([
+      'exit 0: removed',
+      'exit 1: removed',
+    ])
+  })
+
+  test('name the request to remove a member first, and once', async () => {
+    const out = await walk(`etcd-version: "0.4"
+cluster: { size: 3, bootstrap: discovery }
+steps: [{ at: 10s, remove-member: m3 }]
+duration: 14s`)
+
+    expect(out.match(/remove.*?m3/g)).toEqual(['remove the member on m3', 'removes m3'])
   })
 })
 

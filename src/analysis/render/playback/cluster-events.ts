@@ -9,7 +9,7 @@ import type { Outage } from '../../../world/availability.ts'
 import type { Configuration, Following } from '../../../world/membership.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { SimulatedWorld } from '../../../world/world.ts'
-import { findClusterChanges } from './raft-logs.ts'
+import { areApart, type ClusterChange } from './raft-logs.ts'
 
 /** What the world has recorded about the cluster that it follows, oldest first. */
 export interface ClusterHistory {
@@ -33,39 +33,53 @@ interface Change {
 }
 
 /** Returns a key event for each change, at the last event of its instant. */
-export function findClusterEvents(events: readonly TraceRecord[], history: ClusterHistory) {
+export function findClusterEvents(
+  events: readonly TraceRecord[],
+  history: ClusterHistory,
+  machines: ReadonlySet<string>,
+  moves: readonly ClusterChange[],
+) {
+  const seqAt = (t: SimTime) => events.findLast((one) => one.t <= t)?.seq ?? 0
   const changes = [
-    ...listMemberChanges(history),
-    ...listCrossings(events, history),
+    ...listMemberChanges(history, (t) => areApart(machines, moves, seqAt(t))),
+    ...listCrossings(history, moves),
     ...listQuorumChanges(history),
   ]
   return changes.map(({ t, text }) => {
-    const seq = events.findLast((one) => one.t <= t)?.seq ?? 0
+    const seq = seqAt(t)
     return { seq, endSeq: seq, t, machine: null, text, shownAs: 'step', isOfCluster: true } as const
   })
 }
 
-function listCrossings(events: readonly TraceRecord[], { followings }: ClusterHistory) {
-  const changes = followings.length > 0 ? findClusterChanges(events, followings) : []
-  return followings
-    .filter(({ seq }) => changes.some((one) => one.seq === seq && one.leader !== undefined))
-    .map(
-      ({ t, machine, leader }): Change => ({
-        t,
-        text: `${machine} now follows ${leader}, and so moves to the cluster of ${leader}.`,
-      }),
+function listCrossings({ followings }: ClusterHistory, moves: readonly ClusterChange[]) {
+  return followings.flatMap(({ t, seq, machine, leader }): Change | [] => {
+    const move = moves.find((one) => one.seq === seq && one.leader !== undefined)
+    if (move === undefined) return []
+    const isReturn = moves.some(
+      (one) => one.seq < seq && one.machine === machine && one.clusterId === move.clusterId,
     )
+    const verb = isReturn ? 'returns' : 'moves'
+    return {
+      t,
+      text: `${machine} now follows ${leader}, and so ${verb} to the cluster of ${leader}.`,
+    }
+  })
 }
 
-function listMemberChanges({ configurations }: ClusterHistory): readonly Change[] {
+function listMemberChanges(
+  { configurations }: ClusterHistory,
+  hasSeveralClusters: (t: SimTime) => boolean,
+): readonly Change[] {
   return configurations.flatMap((now, position) => {
     const before = configurations
       .slice(0, position)
       .findLast((one) => one.clusterId === now.clusterId)
     if (before === undefined) return []
+    const others = formatNameList(now.members.filter((name) => before.members.includes(name)))
+    const cluster = others && hasSeveralClusters(now.since) ? `the cluster of ${others}` : ''
     const changes = [
-      ...describeExtraMembers(before, now, 'removed'),
-      ...describeExtraMembers(now, before, 'added'),
+      ...describeExtraMembers(before, now, cluster ? `removed from ${cluster}` : 'removed'),
+      ...describeExtraMembers(now, before, cluster ? `added to ${cluster}` : 'added'),
     ]
     const isSameSize = now.voterIds.length === before.voterIds.length
     if (isSameSize && changes.length === 0) return []

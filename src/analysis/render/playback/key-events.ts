@@ -13,13 +13,12 @@ import type { ConfigRejected } from '../../../machine/cloudinit/event.ts'
 import type { Fault } from '../../../world/actions/action.ts'
 import {
   erasesDisk,
-  isByOperator,
   isFault,
   isPowerCut,
   isRequestAction,
 } from '../../../world/actions/action-properties.ts'
-import { DISCOVERY_HOSTS, isDiscoveryHost } from '../../../world/host-roles.ts'
-import { isEtcd, PANIC_CODE } from '../../../world/processes/is-etcd.ts'
+import { DISCOVERY_HOST, DISCOVERY_HOSTS, isDiscoveryHost } from '../../../world/host-roles.ts'
+import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { findEtcdError } from '../../health/etcd-error.ts'
 import { Learners } from '../../health/learners.ts'
@@ -27,7 +26,6 @@ import { concludeExit, concludeRequest, isInDoubt } from '../../requests/conclus
 import {
   collectOutcomes,
   createRepetitionFilter,
-  hasSucceeded,
   type RequestOutcome,
 } from '../../requests/outcome.ts'
 import { formatAction, formatHealedFault } from '../format-action.ts'
@@ -49,9 +47,11 @@ import {
   revealsEtcd04,
 } from '../format-http.ts'
 import { findLeaseChanges } from '../lease-changes.ts'
+import { findRemovals, isImpliedByStep, type Removals } from '../removals.ts'
 import { type Campaign, describeFailedCampaign, recordRefusal, recordRequest } from './campaigns.ts'
 import { type ClusterHistory, findClusterEvents, readClusterHistory } from './cluster-events.ts'
-import { describeOneWay, type OneWay } from './one-way.ts'
+import { describeOneWay } from './one-way.ts'
+import { areApart, type ClusterChange, findClusterChanges } from './raft-logs.ts'
 import { type RegistryRow, RegistryTracker } from './registry-state.ts'
 
 /** An event that changes the course of a run, with a one-sentence description. */
@@ -85,10 +85,13 @@ export const isEssential = ({
 interface ScanState {
   readonly history: ClusterHistory
   readonly machines: ReadonlySet<string>
+  readonly moves: readonly ClusterChange[]
   readonly learners: Learners
   readonly campaigns: Map<string, Campaign>
   /** The machine of each member that has registered for discovery, by its ID. */
   readonly registered: Map<string, string>
+  /** The host that has last answered a request of each machine. */
+  readonly responders: Map<string, string>
   /** The events of each machine in the last instant in which it had any. */
   readonly latest: Map<string | null, TraceRecord[]>
   /** The term in which the running etcd of a machine last became the leader. */
@@ -97,10 +100,9 @@ interface ScanState {
   readonly roles: Map<string, string>
   /** The machines that have had a Raft role at any time. */
   readonly everMembers: Set<string>
-  /** The machines whose running etcd has applied its own removal, at its start or later. */
-  readonly removed: Map<string, 'at-start' | 'later'>
-  /** The one-way cuts that the latest event has begun or ended, with those just before it. */
-  cuts: { readonly t: SimTime; readonly isHealed: boolean; readonly all: readonly OneWay[] } | null
+  readonly removals: Removals
+  /** The faults that the latest sentence describes together, and its event. See `mergeFaults`. */
+  batch: { readonly key: string; readonly seq: number; readonly faults: readonly Fault[] } | null
   /** Sentences already emitted since the last action. */
   readonly emitted: Set<string>
   readonly outcomes: ReadonlyMap<string, RequestOutcome>
@@ -130,15 +132,17 @@ export function findKeyEvents(
   const state: ScanState = {
     history,
     machines,
+    moves: findClusterChanges(events, history.followings),
     learners: new Learners(),
     campaigns: new Map(),
     registered: new Map(),
+    responders: new Map(),
     latest: new Map(),
     leaders: new Map(),
     roles: new Map(),
     everMembers: new Set(),
-    removed: new Map(),
-    cuts: null,
+    removals: findRemovals(events),
+    batch: null,
     emitted: new Set(),
     outcomes: collectOutcomes(events),
     sent: new Map(),
@@ -181,18 +185,17 @@ export function findKeyEvents(
     const cause = describeElectionEvent(recorded)
     if (cause !== undefined) keyEvents.push({ ...own, text: cause, shownAs: 'cause' })
     const change = roleIn(recorded, state)
-    trackRemoval(state, recorded, keyEvents)
     const sentence = describeKeyEvent(state, recorded)
-    const text = sentence && (mergeCuts(state, recorded, keyEvents) ?? sentence)
+    const text = sentence && (mergeFaults(state, recorded, keyEvents) ?? sentence)
     if (since && campaign !== state.campaigns.get(machine ?? '') && t - since.t >= SLOW_CAMPAIGN_US)
       keyEvents.push(toKeyEvent(campaign, t - since.t))
     const isLeaderChange = change.role === 'leader' || change.role === 'former-leader'
+    if (state.removals.passingRoles.has(seq)) continue
     if (text === undefined || (state.emitted.has(text) && !isLeaderChange)) continue
     state.emitted.add(text)
     const id = isResult && 'id' in event ? String(event.id) : ''
     const outcome = state.outcomes.get(id)
-    // The step's own caption has the request, and the change of members its result.
-    if (outcome && isByOperator(outcome.action) && hasSucceeded(outcome)) continue
+    if (isImpliedByStep(outcome)) continue
     const doubt = outcome && isMemberChangeInDoubt(outcome) && { mayChangeMembers: true }
     const sent = isPrompt(outcome) ? state.sent.get(id) : undefined
     const begin = (event.kind === 'raft.became-leader' ? since : sent) ?? recorded
@@ -200,35 +203,31 @@ export function findKeyEvents(
     keyEvents.push({ ...own, seq: begin.seq, t: begin.t, text, shownAs, ...change, ...doubt })
   }
   for (const campaign of state.campaigns.values()) keyEvents.push(toKeyEvent(campaign))
-  keyEvents.push(...findClusterEvents([...events], history))
+  keyEvents.push(...findClusterEvents([...events], history, machines, state.moves))
   return keyEvents.sort((a, b) => a.seq - b.seq)
 }
 
-/** A removed member that restarts is a follower only until it has read its log, so that gets no caption. */
-function trackRemoval(state: ScanState, record: TraceRecord, keyEvents: KeyEvent[]): void {
-  const { t, machine, event } = record
-  if (machine === null) return
-  const isOwn = 'peerId' in event && 'memberId' in event && event.peerId === event.memberId
-  if (event.kind === 'etcd.configured' || (event.kind === 'member.added' && isOwn))
-    state.removed.delete(machine)
-  if (event.kind !== 'member.removed' || !isOwn) return
-  const last = keyEvents.at(-1)
-  const isAtStart = last?.role === 'follower' && last.machine === machine && last.t === t
-  if (isAtStart) keyEvents.pop()
-  state.removed.set(machine, isAtStart ? 'at-start' : 'later')
-}
-
-/** A step cuts each of its links by an action of its own. Returns one text for all, in place of the last. */
-function mergeCuts(state: ScanState, { t, event }: TraceRecord, keyEvents: KeyEvent[]) {
-  const before = state.cuts
-  state.cuts = null
+/**
+ * A step has a fault for each of its links or machines. Returns one text, in place of the last, for the
+ * one-way cuts that begin or end together, and for the machines that get their power back together.
+ */
+function mergeFaults(state: ScanState, { seq, t, event }: TraceRecord, keyEvents: KeyEvent[]) {
   if (event.kind !== 'action.applied' && event.kind !== 'fault.healed') return undefined
   const [{ action }, isHealed] = [event, event.kind === 'fault.healed']
-  if (action.kind !== 'partition-oneway') return undefined
-  const continues = before?.t === t && before.isHealed === isHealed
+  const isPowerBack = isHealed && isPowerCut(action) && !isDiscoveryHost(action.machine)
+  if (action.kind !== 'partition-oneway' && !isPowerBack) return undefined
+  const key = `${t} ${event.kind} ${action.kind}`
+  const { batch } = state
+  const continues = batch?.key === key && batch.seq === keyEvents.at(-1)?.seq
   if (continues) keyEvents.pop()
-  state.cuts = { t, isHealed, all: [...(continues ? before.all : []), action] }
-  return describeOneWay(state.cuts.all, isHealed)
+  const faults = [...(continues ? batch.faults : []), action]
+  state.batch = { key, seq, faults }
+  return isPowerBack
+    ? describePowerReturn(faults.filter(isPowerCut).map(({ machine }) => machine))
+    : describeOneWay(
+        faults.filter((fault) => fault.kind === 'partition-oneway'),
+        isHealed,
+      )
 }
 
 /** A campaign that lasts this long has a caption at its first attempt, however it ends. */
@@ -364,7 +363,7 @@ function describeKeyEvent(state: ScanState, recorded: TraceRecord): string | und
       state.campaigns.delete(machine)
       return undefined
     default:
-      return describeMemberEvent(state, machine, event)
+      return describeMemberEvent(state, machine, recorded)
   }
 }
 
@@ -386,14 +385,14 @@ function describeExit({ latest, history }: ScanState, machine: string, code: num
 function describeMemberEvent(
   state: ScanState,
   machine: string,
-  event: TraceRecord['event'],
+  { seq, event }: TraceRecord,
 ): string | undefined {
   switch (event.kind) {
     case 'process.exited': {
       if (!isEtcd(event.program)) return undefined
       state.campaigns.delete(machine)
-      const removal = state.removed.get(machine)
-      if (removal !== undefined && event.code !== null && event.code !== PANIC_CODE)
+      const removal = state.removals.exits.get(seq)
+      if (removal !== undefined)
         return `etcd on ${machine} ${removal === 'at-start' ? 'restarts, and exits' : 'exits,'} because it was removed.`
       if (!event.code) return undefined
       return describeExit(state, machine, event.code)
@@ -416,8 +415,14 @@ function describeMemberEvent(
     }
     case 'cluster.created':
       return `${machine} bootstraps a cluster.`
-    case 'cluster.join-accepted':
-      return `${machine} joins the cluster.`
+    case 'cluster.join-accepted': {
+      const peer = state.responders.get(machine)
+      const isNamed = peer !== undefined && areApart(state.machines, state.moves, seq)
+      return `${machine} joins the cluster${isNamed ? ` of ${peer}` : ''}.`
+    }
+    case 'http.responded':
+      state.responders.set(machine, event.from)
+      return undefined
     case 'backend.blocked':
     case 'backend.unblocked':
       return `${machine} ${formatEvent(event)}.`
@@ -551,12 +556,16 @@ function hasEffect({ isOn, faults }: ScanState, action: AppliedAction): boolean 
  */
 const withoutId = ({ id: _, ...fault }: Fault): Fault => fault
 
-const SERVICE_IS_BACK = 'The discovery service is available again.'
+/** Names a host at the start of a sentence. */
+const nameHost = (host: string): string =>
+  host === DISCOVERY_HOST ? 'The discovery service' : host
+
+const describePowerReturn = (machines: readonly string[]): string =>
+  `${formatNameList(machines.map(nameHost))} ${machines.length > 1 ? 'are' : 'is'} powered on again.`
 
 function describeHealing(fault: Fault): string {
-  if (isPowerCut(fault)) return `${fault.machine} is powered on again.`
-  if (fault.kind === 'pause') return `${fault.machine} resumes.`
-  if (fault.kind === 'discovery') return SERVICE_IS_BACK
+  if (isPowerCut(fault)) return describePowerReturn([fault.machine])
+  if (fault.kind === 'pause') return `${nameHost(fault.machine)} resumes.`
   if (fault.kind === 'partition-oneway') return describeOneWay([fault], true)
   if (fault.kind !== 'partition') return toSentence(formatHealedFault(withoutId(fault)))
   const [first = [], second = [], third] = fault.groups
@@ -572,23 +581,23 @@ const formatSides = (groups: readonly (readonly string[])[]): string =>
 function describeAction(action: AppliedAction): string {
   switch (action.kind) {
     case 'crash':
-      return `${action.machine} loses power${formatDurationSuffix(action.durationUs)}${erasesDisk(action) ? ', and its data' : ''}.`
+      return `${nameHost(action.machine)} loses power${formatDurationSuffix(action.durationUs)}${erasesDisk(action) ? ', and its data' : ''}.`
     case 'boot':
-      return `${action.machine} is powered on.`
+      return `${nameHost(action.machine)} is powered on.`
     case 'join':
       return `${action.machine} is told to join the cluster${action.isLearner ? ' as a learner' : ''}.`
     case 'wipe':
       return action.file
-        ? `${action.machine} loses its ${action.file} files.`
+        ? `${nameHost(action.machine)} loses its ${action.file} files.`
         : `The disk of ${action.machine} is wiped.`
     case 'bug':
       return action.name === 'assume-dead-means-new'
         ? 'Injected bug: if no peer responds, etcd now bootstraps a new cluster.'
         : toSentence(formatAction(action))
     case 'stop':
-      return `${action.machine} is told to shut down${formatDurationSuffix(action.durationUs)}.`
+      return `${nameHost(action.machine)} is told to shut down${formatDurationSuffix(action.durationUs)}.`
     case 'pause':
-      return `${action.machine} is paused${formatDurationSuffix(action.durationUs)}.`
+      return `${nameHost(action.machine)} is paused${formatDurationSuffix(action.durationUs)}.`
     case 'kill':
       return `${action.program} is killed on ${action.machine}.`
     case 'start':
@@ -599,7 +608,7 @@ function describeAction(action: AppliedAction): string {
       return `A client asks to remove ${action.machine}.`
     case 'discovery':
       return action.state === 'up'
-        ? SERVICE_IS_BACK
+        ? toSentence(formatHealedFault(action))
         : `The discovery service is unavailable${formatDurationSuffix(action.durationUs)}.`
     case 'partition': {
       const [first = [], second = []] = action.groups

@@ -9,23 +9,28 @@ function formatHosts(hosts: readonly string[]): string {
   return [names.slice(0, -1).join(', '), ...names.slice(-1)].filter(Boolean).join(' and ')
 }
 
-/** Describes one-way cuts that begin or end together. Receivers that lose the same senders share a sentence. */
-export function describeOneWay(cuts: readonly OneWay[], isHealed: boolean): string {
-  const endingOf = ({ durationUs }: OneWay) => {
-    if (isHealed) return 'arrive again'
-    return `are dropped${durationUs === undefined ? '' : ` for ${formatElapsed(durationUs)}`}`
-  }
+/**
+ * Merges one-way cuts that begin or end together, for display: `from` and `to` become lists of hosts.
+ * Receivers that lose the same senders share a cut.
+ */
+export function mergeOneWay(cuts: readonly OneWay[], isHealed: boolean): readonly OneWay[] {
+  const isAlike = (a: OneWay, b: OneWay) => isHealed || a.durationUs === b.durationUs
   const sendersOf = (cut: OneWay) =>
     formatHosts(
-      cuts
-        .filter((other) => other.to === cut.to && endingOf(other) === endingOf(cut))
-        .map(({ from }) => from),
+      cuts.filter((other) => other.to === cut.to && isAlike(other, cut)).map(({ from }) => from),
     )
-  const sentences = cuts.map((cut) => {
-    const receivers = cuts
-      .filter((other) => sendersOf(other) === sendersOf(cut) && endingOf(other) === endingOf(cut))
-      .map(({ to }) => to)
-    return `Packets from ${sendersOf(cut)} to ${formatHosts(receivers)} ${endingOf(cut)}.`
+  return cuts.flatMap((cut) => {
+    const group = cuts.filter((other) => sendersOf(other) === sendersOf(cut) && isAlike(other, cut))
+    if (group[0] !== cut) return []
+    return { ...cut, from: sendersOf(cut), to: formatHosts(group.map(({ to }) => to)) }
   })
-  return [...new Set(sentences)].join(' ')
+}
+
+/** Describes one-way cuts that begin or end together. */
+export function describeOneWay(cuts: readonly OneWay[], isHealed: boolean): string {
+  const sentences = mergeOneWay(cuts, isHealed).map(({ from, to, durationUs }) => {
+    const length = durationUs === undefined ? '' : ` for ${formatElapsed(durationUs)}`
+    return `Packets from ${from} to ${to} ${isHealed ? 'arrive again' : `are dropped${length}`}.`
+  })
+  return sentences.join(' ')
 }

@@ -26,7 +26,7 @@ import { type ClusterHistory, readClusterHistory } from './cluster-events.ts'
 import { buildFrames, buildLane, type Frame, type LaneSegment } from './frames.ts'
 import { findKeyEvents, type KeyEvent } from './key-events.ts'
 import type { PlaybackMachine } from './messages.ts'
-import { addRaftFrames, keepShown, markStoppedMembers } from './raft-frames.ts'
+import { addRaftFrames, findStopEvents, keepShown, markStoppedMembers } from './raft-frames.ts'
 import { type ClusterChange, findClusterChanges } from './raft-logs.ts'
 import { findCauses } from './raft-state.ts'
 import { createSteps, type PlaybackStep } from './steps.ts'
@@ -125,6 +125,7 @@ export function createPlayback(source: PlaybackSource): Playback {
   const keyEvents = [
     ...pauses.map((t) => createSkipEvent(all, t)),
     ...findKeyEvents(all, names, history),
+    ...findStops(all, source),
     ...(source.skipped ?? []).flatMap(({ seq: at, text }) =>
       all
         .filter(({ seq }) => seq === at)
@@ -192,6 +193,14 @@ export function createPlayback(source: PlaybackSource): Playback {
             ignoredVotes: all.filter(isIgnoredVote).map(({ t, machine }) => ({ t, machine })),
           },
   }
+}
+
+/** Only frames show that a member's Raft has stopped, and the final ones depend on the captions. */
+function findStops(events: readonly TraceRecord[], { machines, raft }: PlaybackSource) {
+  const states = Object.values(raft?.members ?? {}).flat()
+  if (raft === undefined || states.every(({ isRunning }) => isRunning)) return []
+  const frames = addRaftFrames(buildFrames(events, machines, new Set()), raft, events)
+  return findStopEvents(markStoppedMembers(frames, raft), events)
 }
 
 function findChangedSeq(

@@ -2,10 +2,11 @@
 // Raft state, and election timers running out. Most of this activity is the heartbeats of an idle
 // cluster, so only the first one or two rounds of heartbeats after any other event get frames.
 
-import type { SimTime } from '../../../base/time.ts'
+import { type SimTime, seconds } from '../../../base/time.ts'
 import type { ObservedMember, RaftHistory } from '../../../world/raft-history.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { Frame } from './frames.ts'
+import type { KeyEvent } from './key-events.ts'
 import { isInFlight, isPeriodic, memberAt } from './raft-state.ts'
 import type { Participant } from './scene.ts'
 
@@ -119,5 +120,32 @@ export function markStoppedMembers(frames: readonly Frame[], history: RaftHistor
     })
     if (stopped.length === 0) return frame
     return { ...frame, actors: { ...frame.actors, ...Object.fromEntries(stopped) } }
+  })
+}
+
+/** Raft also stops just before an etcd exits or becomes a standby, which has a caption of its own. */
+const LASTING_STOP_US = seconds(1)
+
+/**
+ * Returns a key event for each lasting stop that `markStoppedMembers` has marked, at the first event
+ * whose frame shows it.
+ */
+export function findStopEvents(
+  frames: readonly Frame[],
+  events: readonly TraceRecord[],
+): KeyEvent[] {
+  return Object.keys(frames[0]?.actors ?? {}).flatMap((machine) => {
+    const isStopped = (frame: Frame | undefined) => frame?.actors[machine]?.phase === 'stopped'
+    const changes = frames.filter((frame, at) => isStopped(frame) !== isStopped(frames[at - 1]))
+    return changes.flatMap((first, at): KeyEvent | [] => {
+      const next = changes[at + 1]
+      if (!isStopped(first)) return []
+      if (next !== undefined && next.t - first.t < LASTING_STOP_US) return []
+      const shown = events.find(({ t, seq }) => t >= first.t && seq >= first.seq)
+      if (shown === undefined || shown.t >= (next?.t ?? Number.POSITIVE_INFINITY)) return []
+      const { seq, t } = shown
+      const text = `Raft has stopped on ${machine}, although its etcd still runs.`
+      return { seq, endSeq: seq, t, machine, text, shownAs: 'step', isOfCluster: true }
+    })
   })
 }

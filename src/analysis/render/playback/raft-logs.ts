@@ -56,6 +56,18 @@ export function findClusterChanges(
     })
 }
 
+/** Returns true if the machines are in more than one cluster after the event `seq`. */
+export function areApart(
+  machines: Iterable<string>,
+  changes: readonly ClusterChange[],
+  seq: number,
+) {
+  const ids = new Map(
+    changes.filter((one) => one.seq <= seq).map(({ machine, clusterId }) => [machine, clusterId]),
+  )
+  return new Set([...machines].flatMap((name) => ids.get(name) || [])).size > 1
+}
+
 const NO_CLUSTER = 'no cluster'
 
 /** Machines whose logs are drawn under the same indexes. */

@@ -44,6 +44,8 @@ import { createIdNamer } from '../member-ids.ts'
 import type { BoundStep } from '../narration.ts'
 import { hasPart, type PicturePart } from '../picture-parts.ts'
 import { OPERATION_MARKS } from '../playback/client-operations.ts'
+import { mergeOneWay, type OneWay } from '../playback/one-way.ts'
+import { findRemovals, isImpliedByStep, type Removals } from '../removals.ts'
 import { collapseRepeatedAttempts } from '../repeated-attempts.ts'
 import { V3DiscoveryMessages } from '../v3-discovery-messages.ts'
 import { type ApplicationLogRow, createApplicationRows, findCaller } from './application-rows.ts'
@@ -73,6 +75,9 @@ interface RowState {
    * Members whose removal has been shown. Every member applies the removal, but one row is enough.
    */
   readonly removed: Set<string>
+  readonly removals: Removals
+  /** See `findOneWayTexts`. */
+  readonly oneWayTexts: ReadonlyMap<number, string | undefined>
   /**
    * True if the discovery service is a multi-member cluster, whose machines get their own lanes.
    */
@@ -131,6 +136,8 @@ export function buildWalkRows(
     leaseChanges: findLeaseChanges(events),
     owners: new Map(),
     removed: new Set(),
+    removals: findRemovals(events),
+    oneWayTexts: findOneWayTexts(events),
     isServiceShown: events.some(
       ({ machine }) => isDiscoveryHost(machine) && machine !== DISCOVERY_HOST,
     ),
@@ -251,6 +258,32 @@ function findLastCampaigns(events: readonly TraceRecord[]): ReadonlySet<number> 
   return last
 }
 
+/**
+ * A step cuts each of its links by an action of its own. Returns a text for each event that begins or
+ * ends a one-way cut: the first of a step has that of all its cuts, and the others have none.
+ */
+function findOneWayTexts(events: readonly TraceRecord[]) {
+  const steps = new Map<string, { seq: number; isHealed: boolean; cuts: OneWay[] }>()
+  const texts = new Map<number, string | undefined>()
+  for (const { seq, t, event } of events) {
+    if (event.kind !== 'action.applied' && event.kind !== 'fault.healed') continue
+    if (event.action.kind !== 'partition-oneway') continue
+    const key = `${t} ${event.kind} ${event.action.id} ${event.action.lastsForever}`
+    const step = steps.get(key) ?? { seq, isHealed: event.kind === 'fault.healed', cuts: [] }
+    step.cuts.push(event.action)
+    steps.set(key, step)
+    texts.set(seq, undefined)
+  }
+  for (const { seq, isHealed, cuts } of steps.values())
+    texts.set(
+      seq,
+      mergeOneWay(cuts, isHealed)
+        .map(isHealed ? formatHealedFault : formatAction)
+        .join('; '),
+    )
+  return texts
+}
+
 function groupBySeq<T extends { readonly seq: number }>(items: readonly T[]): Map<number, T[]> {
   const groups = new Map<number, T[]>()
   for (const item of items) {
@@ -287,6 +320,11 @@ function toRow(state: RowState, recorded: TraceRecord): WalkRow | undefined {
   }
   const change = state.leaseChanges.get(recorded.seq)
   if (change !== undefined) return leaseRow(recorded, change)
+  if (state.oneWayTexts.has(recorded.seq)) {
+    const text = state.oneWayTexts.get(recorded.seq)
+    return text === undefined ? undefined : { kind: 'note', t, text: `! ${text}`, style: 'plain' }
+  }
+  if (state.removals.passingRoles.has(recorded.seq)) return undefined
   switch (event.kind) {
     case 'http.requested':
     case 'http.responded':
@@ -313,6 +351,7 @@ function toRow(state: RowState, recorded: TraceRecord): WalkRow | undefined {
     }
     case 'client.responded':
     case 'client.failed':
+      if (isImpliedByStep(state.outcomes.get(event.id))) return undefined
       return unlessRepeated(state, event.id, clientRow(state, recorded))
     case 'etcdctl.started':
     case 'etcdctl.output':
@@ -588,6 +627,8 @@ function toMarkerRow(state: RowState, recorded: TraceRecord): MarkerRow | undefi
   const isRepeat = marker.repeats !== undefined && state.lastMarkers.get(machine) === key
   if (isRepeat && !state.showsRepeats && !state.lastCampaigns.has(recorded.seq)) return undefined
   state.lastMarkers.set(machine, key)
+  if (state.removals.exits.has(recorded.seq))
+    return { kind: 'marker', t, actor: machine, ...marker, label: [`${marker.label[0]}: removed`] }
   const label = event.kind === 'store.expired' ? expiryLabel(state, event.key) : marker.label
   return { kind: 'marker', t, actor: machine, ...marker, label }
 }

@@ -272,7 +272,7 @@ let latestLoadId = 0
 
 /**
  * Runs a scenario in the worker. Until the result arrives, the current run stays on screen if it is
- * of the same scenario.
+ * of the same scenario, and not hidden already.
  *
  * @param selectFrame - Selects the initial frame of the new run. Default: the first frame.
  */
@@ -285,7 +285,8 @@ export async function load(
   const loadId = latestLoadId
   isBusy.value = true
   const isOther = spec.scenarioName !== runSpec.value.scenarioName
-  loadingScenario.value = isOther ? spec.scenarioName : null
+  if (isOther) loadingScenario.value = spec.scenarioName
+  else if (loadingScenario.value !== spec.scenarioName) loadingScenario.value = null
   const baselineSpec = baselineSpecOf(spec)
   const response = await callWorker({ kind: 'play', runSpec: spec, baselineSpec })
   if (loadId !== latestLoadId) return

@@ -11,7 +11,6 @@ import {
   formatQuorum,
   loadingScenario,
   playback,
-  violations,
 } from '../state.ts'
 import {
   arrowheadPath,
@@ -102,7 +101,7 @@ export function ClusterPicture(props: ClusterPictureProps) {
   const { width, height, frame: shown, machines, service, isStill = false } = props
   const names = machines.map(({ name }) => name)
   const layout = layoutStage({ width, height, machines: names, rows: props.rows })
-  const violation = isStill ? undefined : violations.value.at(-1)
+  const violation = isStill ? undefined : banner.value
   return (
     <svg width={width} height={height} role="group" aria-label={describeFrame(shown)}>
       <HatchPattern />
@@ -229,7 +228,7 @@ function Banner({ layout, short, machines }: BannerProps) {
   const middle = Math.max(reach, Math.min(layout.width - reach, (left + right) / 2))
   const path = `M${left} ${y}V${y - high + r}a${r} ${r} 0 0 1 ${r} ${-r}H${right - r}a${r} ${r} 0 0 1 ${r} ${r}V${y}`
   return (
-    <g class={violations.value.length > 0 ? 'violation' : 'bug'}>
+    <g class={banner.value?.look}>
       {right > left && machines.length > 0 && <path class="bracket" d={path} pathLength="1" />}
       <text class="fault big aside" x={middle} y={y - high - 16}>
         {short}
@@ -245,7 +244,7 @@ interface MachineProps {
   readonly layout: StageLayout
   readonly name: string
   readonly ip: string
-  readonly violation: PlaybackViolation | undefined
+  readonly violation: Pick<PlaybackViolation, 'machines'> | undefined
   /** The frame of a still picture. */
   readonly still: Frame | undefined
 }

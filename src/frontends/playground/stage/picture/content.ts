@@ -19,7 +19,7 @@ import { formatQuorumSize } from '../../../../base/majority.ts'
 import { isDiscoveryHost } from '../../../../world/host-roles.ts'
 import type { ObservedMember } from '../../../../world/raft-history.ts'
 import type { PlaygroundRun } from '../../play.ts'
-import { clustersAt, type FrameCluster } from '../../quorum.ts'
+import { clustersAt, type FrameCluster, violationsAt } from '../../quorum.ts'
 import { findBlockedLinks } from '../stage-parts.tsx'
 import { chooseLeases } from './choose-leases.ts'
 import { stackArrows } from './layout.ts'
@@ -114,11 +114,10 @@ export function findLastEntry(member: ObservedMember | undefined): LastEntry | u
 }
 
 /** The reminder of an injected bug leaves its room to a request. */
-function findBanner({ playback }: PlaygroundRun, show: Parts, { seq }: Frame, hasRequest: boolean) {
+function findBanner({ playback }: PlaygroundRun, show: Parts, frame: Frame, hasRequest: boolean) {
+  const { seq } = frame
   const named = listParts(show, 'violation').map(({ violation }) => violation)
-  const violation = playback.violations.find(
-    (one) => one.seq <= seq && named.includes(one.invariant),
-  )
+  const violation = violationsAt(playback, frame).find((one) => named.includes(one.invariant))
   const bug = playback.bugs.findLast((one) => one.seq <= seq && hasPart(show, 'bug') && !hasRequest)
   if (violation !== undefined) return { look: 'violation', text: violation.short }
   return bug && { look: 'bug', text: `injected bug: ${bug.name}` }

@@ -6,7 +6,7 @@
 
 import { chooseColumns, hasLog } from '../../../../analysis/render/playback/raft-logs.ts'
 import type { Size } from '../../size.ts'
-import { banner, currentFrame, currentRun, playback, violations } from '../../state.ts'
+import { banner, currentFrame, currentRun, playback } from '../../state.ts'
 import { roundedPath } from '../layout.ts'
 import { LeaseLine } from '../leases.tsx'
 import { describeFrame, findBlockedLinks, isolatedGroupsWithPreview } from '../stage-parts.tsx'
@@ -54,7 +54,7 @@ export function RaftStage({ width, height }: Size) {
       <Messages layout={layout} />
       <LeaseLine width={width} height={layout.height} />
       {banner.value && (
-        <g class={violations.value.length > 0 ? 'violation' : 'bug'}>
+        <g class={banner.value.look}>
           <text class="fault big" x={width / 2} y={layout.bannerY}>
             {banner.value.short}
           </text>
