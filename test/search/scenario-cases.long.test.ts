@@ -118,7 +118,7 @@ test('sequences of faults obey the options, also in a cluster that uses discover
 test('the requests that accompany faults write nothing if the workload is excluded', () => {
   const faults = listSeeds(20).map(() => [{ at: '5s', crash: 'm1' }])
   const hasPut = (exclude: readonly 'workload'[]) =>
-    drawPatientRequests(createFaultSpace(['m1'], { exclude }), new Random(1), faults).some(
+    drawPatientRequests(createFaultSpace(['m1'], { exclude }), new Random('1'), faults).some(
       ({ put }) => put !== undefined,
     )
 

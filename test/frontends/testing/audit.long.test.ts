@@ -45,7 +45,7 @@ test.for(['0.4', '3.6'] as const)(
 
 test('an invariant misses the transient events of its lease too', () => {
   const input = scenario({ cluster: 1, steps: [{ at: '5s', audit: true }], duration: '12s' })
-  const invariant = { ...forbid(), kinds: ['lease.revoking'] }
+  const invariant = forbid('lease.revoking')
 
   expect(runScenario(input, { properties: [invariant] }).violations).toEqual([])
 })
