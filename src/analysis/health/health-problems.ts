@@ -20,6 +20,7 @@ export interface HealthProblem {
    * - `unclaimed`: no machine runs the member of an entry in the member list.
    * - `no-leader`, `lagging`: it follows no leader, or not the current one in its term.
    * - `starting`: it follows the leader, but does not serve clients yet.
+   * - `stopping`: it has begun to shut down, and takes no new clients.
    * - `cut-off`: the network drops its traffic to or from the leader.
    * - `blocked`: its backend has waited for the disk for an election timeout, so it applies nothing.
    * - `awaits-wal`: it has waited for an fsync of its WAL for an election timeout.
@@ -36,6 +37,7 @@ export interface HealthProblem {
     | 'no-leader'
     | 'lagging'
     | 'starting'
+    | 'stopping'
     | 'cut-off'
     | 'blocked'
     | 'awaits-wal'
@@ -102,7 +104,9 @@ function classifyMember(
   if (!isListed || view.isPublishing) return 'starting'
   // The member notices a partition only after an election timeout, but cannot commit from its start.
   if (!cluster.connectivity.canHear(leader.machine, member.machine)) return 'cut-off'
-  return view.alarms?.length ? 'alarm' : undefined
+  if (view.alarms?.length) return 'alarm'
+  // A leader that shuts down first hands over, and follows its successor for a moment.
+  return view.shutdown === undefined ? undefined : 'stopping'
 }
 
 /**
@@ -120,6 +124,7 @@ const PROBLEM_TEXTS: Readonly<Record<HealthProblem['kind'], (names: string) => s
   'no-leader': (names) => `etcd on ${names} follows no leader`,
   lagging: (names) => `etcd on ${names} does not follow the current leader`,
   starting: (names) => `etcd on ${names} does not serve clients yet`,
+  stopping: (names) => `etcd on ${names} is shutting down`,
   'cut-off': (names) => `the network separates ${names} from the leader`,
   blocked: (names) => `the backend of ${names} is blocked`,
   'awaits-wal': (names) => `etcd on ${names} waits for an fsync of its WAL`,

@@ -64,6 +64,14 @@ describe('eventually does not accept', () => {
     ).rejects.toThrow(STALE),
   )
 
+  test('the health of a cluster whose leader shuts down, and hands over first', () =>
+    expect(
+      simulate(3, { seed: 1 }, async (world) => {
+        await world.apply({ stop: 'leader' })
+        await world.eventually({ healthy: true }, SOON)
+      }),
+    ).rejects.toThrow('timed out'))
+
   longTest('a value that an earlier step has written, and a later one replaces', () =>
     expect(
       withSlowFollower(async (world) => {
