@@ -90,6 +90,7 @@ test.each([
   ['/opt/fw', { kv: ETCD, a: 'ExecStart=/opt/fw', '/opt/fw': '#!/bin/sh\niptables -P INPUT DROP' }],
   [TMPFILES, { kv: ETCD, [TMPFILES]: 'R! /var/lib/kv' }],
   [TMPFILES, { kv: ETCD, [TMPFILES]: 'D /var/lib/kv' }],
+  [TMPFILES, { kv: ETCD, [TMPFILES]: 'R %S/kv' }],
   ['empties /var/run', { kv: ETCD.replace('lib', 'run') }],
   ['empties /dev/shm', { kv: ETCD.replace('var/lib', 'dev//shm') }],
   [TMPFILES, { kv: ETCD, [TMPFILES]: 'd /var/lib/kv 0700 etcd etcd 10d' }],

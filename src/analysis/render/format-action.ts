@@ -252,7 +252,7 @@ function formatEnd(fault: Fault): string {
     case 'discovery':
       return 'the discovery service is available again'
     case 'partition-oneway':
-      return `packets from ${fault.from} to ${fault.to} arrive again`
+      return `the one-way partition from ${fault.from} to ${fault.to} heals`
     default:
       return `healed: ${FORMATS[fault.kind].format(fault as never)}`
   }

@@ -431,9 +431,9 @@ const BY_DISCOVERY_FAILURE: Partial<Record<DiscoveryFailureReason, Explanation>>
 const BY_ERROR: readonly (readonly [RegExp, Explanation])[] = [
   [/no space left on device/, hadFullDisk],
   [/walpb: crc mismatch/, hadCorruptDisk],
+  [/tocommit\(\d+\) is out of range/, tookRemovedId],
   // Peers refuse a member that has forgotten its log, or it notices the gap itself.
   [/has already been bootstrapped|tocommit\(\d+\) is out of range/, lostData],
-  [/tocommit\(\d+\) is out of range/, tookRemovedId],
   [/tocommit\(\d+\) is out of range/, gotPredecessorsHeartbeat],
   [/backend from snapshot/, lostDatabase],
   [/wal: slice bounds out of range|state\.commit \d+ is out of range/, lostSnapshot],

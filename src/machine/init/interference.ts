@@ -3,12 +3,13 @@
 import { readSetting } from '../../base/text/flag-variable.ts'
 import { METADATA_FILES } from '../systemd/afterburn.ts'
 import type { Command } from '../systemd/commands.ts'
+import { resolveSpecifiers } from '../systemd/specifiers.ts'
 import type { UnitDefinition } from '../systemd/unit.ts'
 import { readEffectiveSetting, unwrapEtcdContainer } from './container.ts'
 import { listVolumes, parseOptions, toHostPath, valuesOf } from './container-options.ts'
 import { toEtcdCommand } from './etcd-command.ts'
 import { canMean, listPaths, overlaps } from './paths.ts'
-import { listMainCommands, listUnitEtcds, withOptionalFiles } from './setup.ts'
+import { listMainCommands, listUnitEtcds, SPECIFIERS, withOptionalFiles } from './setup.ts'
 
 type Files = ReadonlyMap<string, string>
 type Units = readonly UnitDefinition[]
@@ -125,5 +126,6 @@ export const removesFilesOf = (rules: string, directories: readonly string[]): b
   rules.split('\n').some((line) => {
     const [type = '', path = '', , , , age = '-'] = line.trim().split(/\s+/)
     const removes = /^[rRD]/.test(type) || (/^[devqQC]/.test(type) && age !== '-')
-    return removes && directories.some((directory) => overlaps(path, directory))
+    const target = resolveSpecifiers(path, '', SPECIFIERS) ?? path
+    return removes && directories.some((directory) => overlaps(target, directory))
   })

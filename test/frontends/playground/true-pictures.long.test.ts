@@ -141,9 +141,9 @@ duration: 15s`),
 steps: [{ at: 8s, partition-oneway: { from: [m1, m2, m3, m4], to: m5 }, duration: 3s }]
 duration: 15s`)
 
-    expect(text.match(/Packets[^.]*/g)).toEqual([
+    expect(text.match(/(Packets|The one-way)[^.]*/g)).toEqual([
       'Packets from m1, m2, m3 and m4 to m5 are dropped for 3s',
-      'Packets from m1, m2, m3 and m4 to m5 arrive again',
+      'The one-way partition from m1, m2, m3 and m4 to m5 heals',
     ])
   })
 
@@ -178,7 +178,7 @@ duration: 12s`)
 
     expect(out.match(/! .*/g)).toEqual([
       '! one-way partition: packets from m1 and m2 to m3 are dropped for 1s',
-      '! packets from m1 and m2 to m3 arrive again',
+      '! the one-way partition from m1 and m2 to m3 heals',
       '! the discovery service drops all packets for 1s',
       '! the discovery service is available again',
     ])

@@ -215,3 +215,17 @@ test('of two losses of its database, the later one is named', () => {
 
   expect(explainExits(run, []).allowed).toMatchObject([{ cause: { at: 7_400_000 } }])
 })
+
+test('a stale member list is named before the loss of the disk that has preceded it', () => {
+  const steps = [
+    '{ at: 3s, etcdctl: { run: move-leader $m1, to: [m1, m2, m3] } }',
+    '{ at: 9s, slow-disk: { machine: m1, file: defrag, by: 20s }, duration: 5s }',
+    '{ at: 10s, etcdctl: { run: defrag, to: m1, timeout: 30s } }',
+    '{ at: 11s, etcdctl: { run: member remove $m3, to: m2 } }',
+    '{ at: 12s, crash: { machine: m3, disk: wiped } }',
+    '{ at: 13s, etcdctl: { run: "member add m3 --peer-urls=http://10.10.10.3:2380", to: m2 } }',
+    '{ at: 14s, boot: { machine: m3, flags: [--initial-cluster-state=existing] } }',
+  ]
+
+  expect(findCause('cluster: 3\nduration: 35s', steps)).toContain('stale member list')
+})

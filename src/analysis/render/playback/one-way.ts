@@ -30,7 +30,10 @@ export function mergeOneWay(cuts: readonly OneWay[], isHealed: boolean): readonl
 export function describeOneWay(cuts: readonly OneWay[], isHealed: boolean): string {
   const sentences = mergeOneWay(cuts, isHealed).map(({ from, to, durationUs }) => {
     const length = durationUs === undefined ? '' : ` for ${formatElapsed(durationUs)}`
-    return `Packets from ${from} to ${to} ${isHealed ? 'arrive again' : `are dropped${length}`}.`
+    // Another fault may still drop those packets.
+    return isHealed
+      ? `The one-way partition from ${from} to ${to} heals.`
+      : `Packets from ${from} to ${to} are dropped${length}.`
   })
   return sentences.join(' ')
 }
