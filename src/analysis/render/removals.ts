@@ -1,4 +1,4 @@
-// What the captions and the rows of a walkthrough say about the removal of a member.
+// Finds the events that follow from a member's removal, so that captions and `walk` describe them alike.
 
 import type { SimTime } from '../../base/time.ts'
 import { isByOperator } from '../../world/actions/action-properties.ts'
@@ -6,11 +6,11 @@ import { isEtcd, PANIC_CODE } from '../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
 import { hasSucceeded, type RequestOutcome } from '../requests/outcome.ts'
 
-/** Events by their sequence numbers. */
+/** The events that follow from removals, identified by their sequence numbers. */
 export interface Removals {
   /** The exits of an etcd that has applied its own removal, at its start or later. */
   readonly exits: ReadonlyMap<number, 'at-start' | 'later'>
-  /** A removed member that restarts is a follower only until it has read its log. These are not shown. */
+  /** The `raft.became-follower` events to hide: a removed member that restarts follows only until it has read its log. */
   readonly passingRoles: ReadonlySet<number>
 }
 
@@ -35,6 +35,9 @@ export function findRemovals(events: Iterable<TraceRecord>): Removals {
   return { exits, passingRoles }
 }
 
-/** Whether a result says nothing new: its step has named the request, and the change of members its effect. */
+/**
+ * Returns true for a successful request of the operator. It needs no row or caption, because those of its
+ * step and of the membership change already describe it.
+ */
 export const isImpliedByStep = (outcome: RequestOutcome | undefined): boolean =>
   outcome !== undefined && isByOperator(outcome.action) && hasSucceeded(outcome)

@@ -34,7 +34,7 @@ const FILES: readonly (readonly [path: RegExp, omission: Omission])[] = [
 ]
 
 interface Finding extends Omission {
-  /** True if its machine starts a recognized etcd, which may be waiting for just this. */
+  /** True if its machine starts a recognized etcd, which may fail to start only because this is skipped. */
   readonly isBesideEtcd?: boolean
   /** The user-data that it is in. The line is 1-based, or 0 if unknown. */
   readonly source?: { readonly file: string; readonly line: number }

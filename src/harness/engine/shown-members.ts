@@ -2,7 +2,7 @@ import { findClusterChanges, ORIGIN_KINDS } from '../../analysis/render/playback
 import type { RunningMember } from '../../world/view.ts'
 import type { RunView } from './run-view.ts'
 
-/** Returns the latest change of each machine's cluster. */
+/** Maps each machine to its latest `ClusterChange`, which names the cluster that it is in now. */
 export const findLatestClusters = (run: RunView) =>
   new Map(
     findClusterChanges(

@@ -312,7 +312,7 @@ const readNewest = ({ clusters }: RunOutcome, key: string) => lookUp(clusters[0]
 /** Formats a key on the running members. A member that is not running may have another value. */
 function formatKey({ clusters }: RunOutcome, key: string): string {
   const holders = new Map<string | undefined, readonly string[]>()
-  // The order of clusters of equal size depends on their terms, which is no difference of a key.
+  // Clusters of equal size are ordered by their terms. Another order must not look like a changed key.
   const byFirstMember = clusters.toSorted((a, b) => (`${a.members}` < `${b.members}` ? -1 : 1))
   for (const { members, stores } of byFirstMember) {
     for (const [index, member] of members.entries()) {

@@ -124,7 +124,7 @@ function findSymptom(run: RunView): Symptom | undefined {
   if (has('not-running')) return undefined
   if (isWaiting) return 'A new cluster waits for ever'
   if (members.every(({ role }) => role !== 'leader')) return 'There is no leader'
-  // One change of leader is no symptom.
+  // A single change of leader is normal, so only repeated elections get a link.
   if (isElection && !has('cut-off')) return listReelections(run).length > 1 ? ELECTIONS : undefined
   if (has('no-leader', 'lagging', 'cut-off')) return 'A member has no leader while the others work'
   return has('not-started', 'unclaimed', 'starting', 'learner') ? 'A member never joins' : undefined

@@ -23,6 +23,9 @@ export const WRAPPERS = [
   'nohup',
 ]
 
-/** Returns the item of a command in etcd's unit. That of a wrapper has its arguments, or it would accept any command. */
+/**
+ * Returns the item of `allow-skipped` for a command in etcd's unit. The item of a wrapper such as `sh -c`
+ * includes its arguments, because it would otherwise accept any command.
+ */
 export const itemOfCommand = (key: string, { path, program, args }: Command): string =>
   `${key}=${[path, ...(WRAPPERS.includes(program) ? args : [])].join(' ')}`

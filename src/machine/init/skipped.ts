@@ -277,7 +277,7 @@ function examineFiles(
     // A Kubernetes manifest, a Compose file or a Quadlet.
     return !hasEtcd && /\bimage"?[=:].*etcd/i.test(content) ? FOR_LAUNCHER : undefined
   }
-  // Only a link can be both omitted and a directory.
+  // An omitted path is a link, or a remote or appended file. If it is used as a directory, it is a link.
   const isDirectory = (path: string) =>
     dataDirs.includes(path) || [...named, ...dataDirs].some((one) => one.startsWith(`${path}/`))
   return [

@@ -197,7 +197,7 @@ export const changesDisk = (action: Action): boolean =>
 export const changesServiceDisk = (action: Action): boolean =>
   'machine' in action && isDiscoveryHost(action.machine) && changesDisk(action)
 
-/** Begins the ID of each request that the operator sends to change the members. */
+/** The prefix of the ID of each request that the operator sends to change the members. */
 export const OPERATOR_REQUEST_PREFIX = 'operator:'
 
 /** Returns whether an action in a trace is one of the operator's attempts at a change. */

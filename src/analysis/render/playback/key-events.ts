@@ -208,8 +208,9 @@ export function findKeyEvents(
 }
 
 /**
- * A step has a fault for each of its links or machines. Returns one text, in place of the last, for the
- * one-way cuts that begin or end together, and for the machines that get their power back together.
+ * Merges the captions of one-way cuts that begin or end together, and of machines that get their power
+ * back together. A step creates a separate fault for each link or machine. Removes the previous caption
+ * of the batch from `keyEvents`, and returns the text for the whole batch.
  */
 function mergeFaults(state: ScanState, { seq, t, event }: TraceRecord, keyEvents: KeyEvent[]) {
   if (event.kind !== 'action.applied' && event.kind !== 'fault.healed') return undefined

@@ -195,7 +195,10 @@ export function createPlayback(source: PlaybackSource): Playback {
   }
 }
 
-/** Only frames show that a member's Raft has stopped, and the final ones depend on the captions. */
+/**
+ * Returns a key event for each member whose Raft stops. That shows only in frames, and the playback's
+ * frames are built from the key events, so this function builds preliminary ones.
+ */
 function findStops(events: readonly TraceRecord[], { machines, raft }: PlaybackSource) {
   const states = Object.values(raft?.members ?? {}).flat()
   if (raft === undefined || states.every(({ isRunning }) => isRunning)) return []

@@ -105,7 +105,7 @@ const STOPPED: Participant = { state: 'running', phase: 'stopped', status: 'stop
 
 /** Marks the members whose Raft has stopped while their etcd runs on. The trace has no event for that. */
 export function markStoppedMembers(frames: readonly Frame[], history: RaftHistory): Frame[] {
-  /** When each machine last became a member. An older observation is of its former process. */
+  /** When each machine last became a member. An earlier observation describes the machine's previous process. */
   const memberSince = new Map<string, SimTime>()
   return frames.map((frame) => {
     const stopped = Object.entries(frame.actors).flatMap(([name, { term }]) => {
@@ -123,7 +123,10 @@ export function markStoppedMembers(frames: readonly Frame[], history: RaftHistor
   })
 }
 
-/** Raft also stops just before an etcd exits or becomes a standby, which has a caption of its own. */
+/**
+ * How long a member's Raft must stay stopped to get a caption. A shorter stop precedes an exit or a change
+ * to standby, and those have their own captions.
+ */
 const LASTING_STOP_US = seconds(1)
 
 /**

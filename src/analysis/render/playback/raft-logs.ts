@@ -13,7 +13,7 @@ export interface ClusterChange {
   readonly seq: number
   readonly machine: string
   readonly clusterId: string
-  /** The machine whose leader it has followed out of its former cluster, if that is the change. */
+  /** Set if `machine` has changed its cluster by following another cluster's leader: that leader's machine. */
   readonly leader?: string
 }
 

@@ -33,7 +33,7 @@ export function renderFooter(
   ]
 }
 
-/** A command is never wrapped, so that it can be pasted. */
+/** Commands in the footer are never wrapped, so that they can be pasted into a shell. */
 export const renderNextCommands = (commands: readonly string[]): readonly string[] =>
   commands.map((text, position) => (position === 0 ? ' try next' : '').padEnd(INDENT) + text)
 

@@ -259,8 +259,8 @@ function findLastCampaigns(events: readonly TraceRecord[]): ReadonlySet<number> 
 }
 
 /**
- * A step cuts each of its links by an action of its own. Returns a text for each event that begins or
- * ends a one-way cut: the first of a step has that of all its cuts, and the others have none.
+ * Maps each event that begins or ends a one-way cut to the text of its row. A step has a separate action
+ * for each link, so its first event gets a text for all links, and its other events get undefined.
  */
 function findOneWayTexts(events: readonly TraceRecord[]) {
   const steps = new Map<string, { seq: number; isHealed: boolean; cuts: OneWay[] }>()
