@@ -245,6 +245,7 @@ export function wipeDisk(core: Core, machine: Machine): void {
 export function pauseMachine(core: Core, machine: Machine): void {
   if (machine.power === 'off' || machine.paused) return
   machine.paused = true
+  machine.pausedAt = core.now
   core.record(machine.number, { kind: 'machine.paused' } satisfies MachineEvent)
 }
 

@@ -1,6 +1,7 @@
 import { describeArgument, rejectPromise } from '../../base/arguments.ts'
 import { throwIssue } from '../../base/errors.ts'
 import type { Micros, SimTime } from '../../base/time.ts'
+import type { CandidacyChanged } from '../../etcd/etcdctl/event.ts'
 import type { ApiEvent, DatabaseRestored } from '../../etcd/server/api-event.ts'
 import type { EtcdTransientEvent } from '../../etcd/shared/event.ts'
 import type { DiskStalled } from '../../sim/host/disk.ts'
@@ -16,7 +17,7 @@ import type { KnownBug } from './known-bugs.ts'
  */
 export type CheckerEvent =
   | TraceRecord
-  | TraceRecord<EtcdTransientEvent | ApiEvent | DatabaseRestored | DiskStalled>
+  | TraceRecord<EtcdTransientEvent | ApiEvent | CandidacyChanged | DatabaseRestored | DiskStalled>
 /** The event kinds that an invariant can subscribe to. */
 export type CheckerEventKind = CheckerEvent['event']['kind']
 

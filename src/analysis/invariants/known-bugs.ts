@@ -15,6 +15,8 @@ export const KNOWN_BUGS = {
     'a member that fails between registering for discovery and its first start is rejected as a duplicate from then on',
   'discovery-watch-compacted':
     'a member that waits in v3 discovery and reconnects after the service has compacted its history watches a compacted revision for ever, and sees no more registrations',
+  'discovery-watch-without-leader':
+    'the watch of a member that waits in v3 discovery does not require a leader, so it stays on a host of the service that is cut off from the others, and sees no more registrations',
   'wal-without-members':
     'a member that fails between creating its WAL and syncing the first entries restarts without a member list, and waits for a leader that cannot be elected without it',
   'joiners-wait-for-each-other':

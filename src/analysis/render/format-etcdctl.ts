@@ -6,8 +6,9 @@ import {
   spellCommand,
   type WrittenCommand,
 } from '../../etcd/etcdctl/command-line.ts'
-import type { EtcdctlEvent, EtcdctlExited } from '../../etcd/etcdctl/event.ts'
+import type { EtcdctlEvent, EtcdctlExited, LockPurpose } from '../../etcd/etcdctl/event.ts'
 import { listTxnBranches } from '../../etcd/etcdctl/txn.ts'
+import type { HttpRequested } from '../../sim/network/event.ts'
 import { concludeExit } from '../requests/conclusion.ts'
 import {
   type AnswerDetail,
@@ -30,7 +31,7 @@ type Of<K extends EtcdctlEvent['kind']> = Extract<EtcdctlEvent, { readonly kind:
 
 /** The description of an etcdctl command. */
 export interface EtcdctlCall extends ClientCall {
-  /** Empty if the command cannot be parsed. */
+  /** Empty if the command cannot be parsed, or only observes an election. */
   readonly name: CommandName | ''
   /** The first positional argument: a key, or a lock or election name. */
   readonly target: string
@@ -49,11 +50,29 @@ const RPCS: Readonly<Record<string, string>> = {
   MemberPromote: 'member promote',
 }
 
+/** A lock is shown as one request, which the last read of its key answers, and its release. */
+const LOCK_REQUESTS: Readonly<Record<LockPurpose, string>> = {
+  lock: 'lock',
+  campaign: 'election',
+  'await-turn': '',
+  'read-own-key': '',
+  release: 'release',
+}
+
+type LabelledRequest = Pick<HttpRequested, 'path' | 'purpose'>
+
+/** Returns false for a request whose response says nothing by itself. A watch can still be rejected. */
+export function showsResponse(request: LabelledRequest): boolean {
+  if ((request.purpose ?? '') in LOCK_REQUESTS) return request.purpose === 'read-own-key'
+  return getRpcLabel(request) !== '' && getRpcLabel(request) !== 'watch'
+}
+
 /**
  * Returns a short label for a v3 API request, an empty string for RPCs that are not shown (such
  * as LeaseKeepAlive), or undefined if the request is not an RPC.
  */
-export function getRpcLabel({ path }: { readonly path: string }): string | undefined {
+export function getRpcLabel({ path, purpose = '' }: LabelledRequest): string | undefined {
+  if (purpose in LOCK_REQUESTS) return LOCK_REQUESTS[purpose as LockPurpose]
   const [, method] = /^\/(?:etcdserver|v3lock|v3election)pb\.\w+\/(\w+)$/.exec(path) ?? []
   return method === undefined ? undefined : (RPCS[method] ?? '')
 }
@@ -106,6 +125,8 @@ export function describeEtcdctlCall(
     const verb = name === 'snapshot save' ? 'saves' : 'restores'
     return { name, target, description: `${verb} snapshot ${truncateValue(target)}`, value: '' }
   }
+  if (name === 'elect' && flags.get('listen') === 'true')
+    return { name: '', target, description: `observes election ${quoteName(target)}`, value: '' }
   const verb = VERBS[name]
   if (verb === undefined) {
     // Drop the `$` of an ID variable, so that the member ID `$m4` is shown as the machine name.

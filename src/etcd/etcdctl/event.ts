@@ -1,3 +1,4 @@
+import type { ProcessId } from '../../sim/host/program.ts'
 import type { Conclusion } from '../client/conclusion.ts'
 import type { KeyResult } from '../client/key-request.ts'
 
@@ -44,6 +45,29 @@ export type WatchedChange = { readonly key: string; readonly value: string | nul
 export interface StreamOpened {
   readonly kind: 'etcdctl.stream-opened'
   readonly id: string
+}
+
+/**
+ * The step of a lock or an election for which a request is sent: the transaction that creates the
+ * candidate's key, a read or watch of the keys before it, the last read of its key, and its deletion.
+ */
+export type LockPurpose = 'lock' | 'campaign' | 'await-turn' | 'read-own-key' | 'release'
+
+/** The state of `etcdctl lock` or `elect` in the queue of the keys under `name/`. */
+export type Candidacy = { readonly name: string; readonly key: string } & (
+  | { readonly state: 'queued' }
+  /** The header is that of the response from which the command has learned that it is first. */
+  | { readonly state: 'acquired'; readonly memberId: string; readonly revision: number }
+)
+
+/** A transient event: the command with this ID has created its key, or has got the lock. */
+export interface CandidacyChanged {
+  readonly kind: 'etcdctl.candidacy'
+  readonly id: string
+  readonly process: ProcessId
+  readonly candidacy: Candidacy
+  /** False if the command does not look for its key after it has waited, as on etcd 3.4. */
+  readonly checksKey: boolean
 }
 
 /** Trace events of `snapshot save` and `snapshot restore`. `file` is the path as given. */

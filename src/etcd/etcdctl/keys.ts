@@ -228,7 +228,7 @@ function watch(invocation: Invocation): Task {
   })
 }
 
-const DELETE_EVENT = 1
+export const DELETE_EVENT = 1
 
 export const toWatchedChange = ({
   type,

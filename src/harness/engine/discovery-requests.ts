@@ -52,8 +52,8 @@ export function listDiscoveryRequests(records: Iterable<TraceRecord>): readonly 
       )
       const last = open.at(-1)
       if (last && open.every(({ client }) => client === last.client)) last.isCommitted = true
-    } else if (event.kind === 'http.requested' && event.purpose !== undefined) {
-      const name = event.purpose as DiscoveryPurpose
+    } else if (event.kind === 'http.requested' && isDiscoveryPurpose(event.purpose)) {
+      const name = event.purpose
       const outcome = { endedAt: Infinity, hasFailed: false, isAnswered: false, isCommitted: false }
       const request = { name, client: machine, server: event.to, at, leader, ...outcome }
       requests.set(event.exchange, request)
@@ -72,6 +72,9 @@ export function listDiscoveryRequests(records: Iterable<TraceRecord>): readonly 
   }
   return [...requests.values()]
 }
+
+const isDiscoveryPurpose = (purpose = ''): purpose is DiscoveryPurpose =>
+  purpose in DISCOVERY_REQUESTS
 
 /** Returns the requests of a run so far, without the repetitions that were fast-forwarded. */
 export const listRequestsOfRun = (

@@ -1,11 +1,12 @@
-// The progress that clients can expect: their calls end, and their keys and leases expire.
+// The progress that clients can expect: their calls end, their keys and leases expire, and they get a free lock.
 
 import { formatLeaseId } from '../../../base/text/hex-id.ts'
 import { seconds } from '../../../base/time.ts'
 import { type Route, routeOf } from '../../../etcd/api/route.ts'
 import { monotonicAt, wallClockAt } from '../../../sim/kernel/clock.ts'
 import { memberKey } from '../running-members.ts'
-import { type Call, requestOf } from '../v3/state.ts'
+import { findHolder } from '../v3/lock.ts'
+import { type Call, LOCK_HANDED_OVER, requestOf, type Waiter } from '../v3/state.ts'
 import type { LivenessInvariant } from './obligation.ts'
 import type { Sample, SteadyMember } from './sample.ts'
 
@@ -91,6 +92,39 @@ function awaitsReadIndex(sample: Sample, member: SteadyMember, exchange: number)
   const call = shadowOf(sample, member)?.calls.get(exchange)
   // The calls of a member without a model are not recorded.
   return readIndex > appliedIndex && (call === undefined || isLinearizableRead(call))
+}
+
+/**
+ * Returns the members on which a waiter has its open calls, or undefined if one of these calls may
+ * rightly get no answer: it is still dialling, or its member is disturbed or has no working leader.
+ */
+function listServers(sample: Sample, { machine, process }: Waiter) {
+  const calls = [...sample.world.network.exchanges.all()].filter(({ client }) => client === process)
+  const servers = calls.flatMap(({ target, phase }) => {
+    const member = sample.inRaft.find((one) => one.isServing && one.machine === target)
+    const isOpen = phase !== 'dialing' && member && sample.connectivity.isConnected(machine, target)
+    return isOpen && sample.hasWorkingLeader(member) ? member : []
+  })
+  return servers.length === calls.length ? servers : undefined
+}
+
+/** The part of this invariant for etcdctl, which waits on the client. v3/lock.ts checks the Lock service. */
+export const lockHandedOver: LivenessInvariant = {
+  name: 'lock-handed-over',
+  ...LOCK_HANDED_OVER,
+  listObligations: (sample) =>
+    [...sample.v3.waiters].flatMap(([id, waiter]) => {
+      const [member] = listServers(sample, waiter) ?? []
+      const history = member && shadowOf(sample, member)?.history
+      if (!history || findHolder(history, waiter.name)?.key !== waiter.key) return []
+      return {
+        member,
+        key: id,
+        due: `let etcdctl on ${waiter.machine} acquire ${waiter.key}`,
+        because: 'that key is the oldest, and the client is connected to members with a leader',
+        data: { keys: [waiter.key], requests: [id] },
+      }
+    }),
 }
 
 export const callsAnswered: LivenessInvariant = {

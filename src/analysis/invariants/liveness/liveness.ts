@@ -14,7 +14,7 @@ import type { ActiveFault } from '../../../world/actions/action.ts'
 import { SAMPLE_US } from '../../../world/world.ts'
 import type { InvariantGroup, Violation } from '../invariant.ts'
 import { ToleranceTimer } from '../tolerance.ts'
-import { callsAnswered, ttlExpires } from './clients.ts'
+import { callsAnswered, lockHandedOver, ttlExpires } from './clients.ts'
 import { HISTORY_KINDS, type RunHistory, recordEnd, recordEvent } from './history.ts'
 import { machineJoins } from './joining.ts'
 import { activeSizeRestored, discoveryCompletes, memberServes, memberStops } from './membership.ts'
@@ -42,6 +42,7 @@ const INVARIANTS: readonly LivenessInvariant[] = [
   activeSizeRestored,
   ttlExpires,
   callsAnswered,
+  lockHandedOver,
 ]
 
 /** Allows for TCP's keep-alive probe, the retry of a request that has timed out, and many split votes. */

@@ -8,6 +8,7 @@ import { findDifference } from './compare.ts'
 import {
   type Call,
   type Context,
+  type History,
   nameOf,
   type Outcome,
   requestOf,
@@ -39,7 +40,12 @@ export function keyOfCall(call: Call, operation: V3Request | undefined): string 
   return lease && `${candidate.name}/${BigInt(lease).toString(16)}`
 }
 
-function findHolder({ history }: Context, name: string, revision?: number): KeyValue | undefined {
+/** Returns the oldest key under `name/`. Default for `revision`: the latest. */
+export function findHolder(
+  history: History,
+  name: string,
+  revision?: number,
+): KeyValue | undefined {
   const candidates = getRange(history.model.kv, { key: `${name}/`, rangeEnd: `${name}0` }, revision)
   return candidates.sort((a, b) => a.createRevision - b.createRevision)[0]
 }
@@ -64,7 +70,7 @@ function checkError(context: Context, call: Call, error: unknown): string | unde
     return 'of the leader was refused'
   }
   const name = requestOf(call, 'v3electionpb.Election/Leader')?.name
-  const holder = name === undefined ? undefined : findHolder(context, name)
+  const holder = name === undefined ? undefined : findHolder(context.history, name)
   return error === 'election-no-leader' && holder ? `did not find ${holder.key}` : undefined
 }
 
@@ -94,7 +100,7 @@ function checkGrant(context: Context, call: Call, response: TypedMessage): strin
   if (call.due !== undefined || call.at < context.now)
     context.state.checked['lock-handed-over'] += 1
   const { key, createRevision } = own
-  const holder = findHolder(context, name)
+  const holder = findHolder(context.history, name)
   if (holder !== undefined && holder.createRevision < createRevision) {
     return `succeeded for ${key}, although the older ${holder.key} exists`
   }
@@ -113,7 +119,7 @@ function checkGrant(context: Context, call: Call, response: TypedMessage): strin
   const problem = `succeeded, although ${key} was deleted`
   // After a compaction, the model no longer knows whether the candidate had to wait.
   const hasWaited =
-    createRevision < kv.compacted || findHolder(context, name, createRevision)?.key !== key
+    createRevision < kv.compacted || findHolder(context.history, name, createRevision)?.key !== key
   if (context.profile.checksLockKey || !hasWaited) return problem
   const text = `${context.shadow.machine} received a Lock that had to wait, and lost its key ${key} meanwhile`
   const knownBug = { name: 'lock-without-lease', cause: { at: call.at, text } } as const
@@ -129,7 +135,7 @@ function checkLeader(
 ): string | undefined {
   const { kv = {} } = responseOf(OBSERVE, response)
   const revision = revisionOf(response)
-  const holder = findHolder(context, name, revision)
+  const holder = findHolder(context.history, name, revision)
   // Keys that were created in one transaction have the same create revision, so any of them may be
   // the leader.
   const actual = getKey(context.history.model.kv, kv.key ?? '', revision)
@@ -163,7 +169,7 @@ function findAnswer(call: Call, holderOf: (name: string) => KeyValue | undefined
 export function markDueCalls(context: Context): void {
   const holders = new Map<string, KeyValue | undefined>()
   const holderOf = (name: string) => {
-    if (!holders.has(name)) holders.set(name, findHolder(context, name))
+    if (!holders.has(name)) holders.set(name, findHolder(context.history, name))
     return holders.get(name)
   }
   for (const call of context.shadow.calls.all()) {
@@ -187,7 +193,7 @@ export function checkHandOver(context: Context, read: Call): void {
   shadow.isWaiterDue = waiters.length > 0
   for (const call of waiters) {
     if (call.due === undefined || call.due.since >= read.at) continue
-    const answer = findAnswer(call, (name) => findHolder(context, name))
+    const answer = findAnswer(call, (name) => findHolder(context.history, name))
     if (answer?.modRevision !== call.due.modRevision) continue
     const problem = `a ${nameOf(call)} is still waiting, although it is the turn of ${answer.key}`
     context.report('lock-handed-over', problem, { keys: [answer.key] })

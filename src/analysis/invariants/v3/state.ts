@@ -30,6 +30,16 @@ export type V3InvariantName =
   | 'auth-enforced'
   | 'membership-matches-model'
 
+export const NEEDS_V3_API = { '0.4': 'no v3 API' }
+
+/** Two groups check this invariant: one for the Lock service, and one for etcdctl. */
+export const LOCK_HANDED_OVER = {
+  label: 'a free lock is not taken',
+  description: 'The next candidate gets a free lock or leadership promptly.',
+  unit: 'hand-overs',
+  notOn: NEEDS_V3_API,
+}
+
 export type ApiEventOf<K extends ApiEvent['kind']> = Extract<ApiEvent, { kind: K }>
 
 /** A revision that a client has received in a response. */
@@ -404,6 +414,15 @@ export interface Shadow {
   isPaused: boolean
 }
 
+/** An `etcdctl lock` or `elect` that has created its key, and has not acquired it yet. */
+export interface Waiter {
+  readonly machine: string
+  readonly process: number
+  readonly name: string
+  readonly key: string
+  readonly at: SimTime
+}
+
 export interface V3State {
   /** The record of each member, by machine and member ID. */
   readonly shadows: Map<string, Shadow>
@@ -474,6 +493,8 @@ export interface V3State {
   /** By cluster ID and index: the wrong voters of the members that have taken a snapshot there. */
   readonly savedWrongVoters: Map<string, readonly WrongVoters[]>
   readonly tokens: Map<string, { readonly user: string; readonly index: number }>
+  /** By the ID of their step. */
+  readonly waiters: Map<string, Waiter>
   readonly checked: Record<V3InvariantName, number>
   /** Violations already reported, as `invariant machine knownBug`. */
   readonly reported: Set<string>
@@ -536,6 +557,7 @@ export const cloneV3State = (state: V3State): V3State => ({
   stalls: new Map(state.stalls),
   savedWrongVoters: new Map(state.savedWrongVoters),
   tokens: new Map(state.tokens),
+  waiters: new Map(state.waiters),
   checked: { ...state.checked },
   reported: new Set(state.reported),
 })

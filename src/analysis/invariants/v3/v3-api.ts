@@ -42,6 +42,7 @@ import {
   trackAuthChange,
   trackLogins,
 } from './auth.ts'
+import { checkCandidacy } from './client-lock.ts'
 import { enterEra, trackAddition, trackBootstrap } from './eras.ts'
 import {
   checkAgainstModel,
@@ -108,6 +109,8 @@ import {
   type Context,
   cloneV3State,
   type History,
+  LOCK_HANDED_OVER,
+  NEEDS_V3_API,
   nameOf,
   type Outcome,
   responseOf,
@@ -124,8 +127,6 @@ import {
   prepareWatchersForSnapshot,
   trackReading,
 } from './watch.ts'
-
-const NEEDS_V3_API = { '0.4': 'no v3 API' }
 
 const INVARIANTS: Readonly<
   Record<V3InvariantName, Omit<InvariantInfo, 'name'> & { readonly label: string }>
@@ -182,12 +183,7 @@ const INVARIANTS: Readonly<
     unit: 'responses',
     notOn: NEEDS_V3_API,
   },
-  'lock-handed-over': {
-    label: 'a free lock is not taken',
-    description: 'The next candidate gets a free lock or leadership promptly.',
-    unit: 'hand-overs',
-    notOn: NEEDS_V3_API,
-  },
+  'lock-handed-over': LOCK_HANDED_OVER,
   'auth-enforced': {
     label: 'a wrong permission check',
     description: 'Users can do exactly what their roles permit.',
@@ -241,6 +237,8 @@ export const v3Api: InvariantGroup<V3State> = {
     'raft.confirmation-received',
     'action.applied',
     'etcd.configured',
+    'etcdctl.candidacy',
+    'etcdctl.exited',
     'cluster.bootstrapped',
     'raft.snapshot-restored',
     'raft.stopped',
@@ -276,6 +274,7 @@ export const v3Api: InvariantGroup<V3State> = {
     stalls: new Map(),
     savedWrongVoters: new Map(),
     tokens: new Map(),
+    waiters: new Map(),
     checked: Object.fromEntries(
       Object.keys(INVARIANTS).map((name) => [name, 0]),
     ) as V3State['checked'],
@@ -301,6 +300,8 @@ function onEvent(state: V3State, record: CheckerEvent): Violation | undefined {
   }
   if (machine === null || kind === 'action.applied') return undefined
   if (kind === 'etcd.configured') state.bootstrapModes.set(machine, event.bootstrapMode)
+  else if (kind === 'etcdctl.candidacy') return checkCandidacy(state, record, machine, event)
+  else if (kind === 'etcdctl.exited') state.waiters.delete(event.id)
   else if (kind === 'database.restored') restoreDatabase(state, machine, event, now)
   else if (kind === 'cluster.bootstrapped') trackBootstrap(state, machine, event, record)
   else if (kind === 'raft.snapshot-restored') {

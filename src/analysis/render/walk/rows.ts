@@ -23,6 +23,7 @@ import {
   formatEtcdctlExit,
   formatEtcdctlOutput,
   getRpcLabel,
+  showsResponse,
 } from '../format-etcdctl.ts'
 import { formatConnectionFailure } from '../format-event.ts'
 import {
@@ -399,8 +400,7 @@ function toArrowRow(state: RowState, recorded: TraceRecord): ArrowRow | undefine
       const request = state.requests.get(event.exchange)
       state.requests.delete(event.exchange)
       if (request === undefined || event.from === machine) return undefined
-      // Draw no "OK" for a watch, which can still be rejected after its stream has opened.
-      if (getRpcLabel(request) === '' || getRpcLabel(request) === 'watch') return undefined
+      if (!showsResponse(request)) return undefined
       if (isHiddenQuery(state, request) && (event.status < 400 || event.status === 404)) {
         return undefined
       }

@@ -47,6 +47,11 @@ export const STUCK_RULES: readonly KnownBugRule[] = [
     affects: (version) => capabilitiesOf(version).hasV3Discovery,
     findVictims: findMembersWithCompactedWatch,
   },
+  {
+    name: 'discovery-watch-without-leader',
+    affects: (version) => capabilitiesOf(version).hasV3Discovery,
+    findVictims: findMembersWatchingIsolatedHost,
+  },
   { name: 'wal-without-members', affects: hasV3Api, findVictims: findMembersWithoutLog },
   {
     name: 'joiners-wait-for-each-other',
@@ -187,6 +192,34 @@ function followsKnownRegistrations(
       event.key.startsWith(v3MembersPrefix(watch.token)) && event.revision < watch.revision,
   )
   return new Set(earlier.map(({ event }) => event.key)).size === known.length
+}
+
+/**
+ * A member waits in v3 discovery, and its watch is open on a host that answers its pings. A fault
+ * separates that host from the leader of the service, so it follows none, and it lacks a registration that
+ * completes the token.
+ *
+ * Source: etcd v3.7.1, v3discovery/discovery.go, waitPeers; measured on 3.7.1.
+ */
+function findMembersWatchingIsolatedHost(run: RunView): readonly Victim[] {
+  const { connectivity, network, activeFaults } = run.world
+  const leader = clusterStatus(
+    run.members().filter(({ machine }) => isDiscoveryHost(machine)),
+  ).leader
+  return [...network.exchanges.all()].flatMap(({ request, connection, target: host }) => {
+    const machine = network.hosts[connection.clientHost]?.name ?? ''
+    if (request.purpose !== 'v3-watch' || leader === undefined) return []
+    if (!connection.serverOpen || !connectivity.canHear(machine, host)) return []
+    if (run.members().find((member) => member.machine === host)?.view.leader !== '') return []
+    const token = recordsOf(run, 'discovery.waiting', machine).at(-1)?.event.token ?? null
+    const { size, entries = [] } = run.registry(token) ?? {}
+    const known = recordsOf(run, 'kv.changed', host)
+      .map(({ event }) => event.key)
+      .filter((key) => key.startsWith(v3MembersPrefix(token ?? '')))
+    if (!size || entries.length < Number(size) || new Set(known).size >= Number(size)) return []
+    const fault = activeFaults.find(({ action }) => disturbs(action, host, leader.machine))
+    return fault ? { machine, cause: { at: fault.since, text: formatAction(fault.action) } } : []
+  })
 }
 
 /**
