@@ -70,7 +70,7 @@ function readUnit(systemd: Supervisor, name: string): Unit | undefined {
     command: 0,
     job: null,
     result: 'done',
-    failure: '',
+    failure: null,
     restarts: 0,
     starts: { count: 0, sinceUs: 0 },
   }

@@ -31,6 +31,9 @@ export type AgentStep =
   | { readonly kind: 'job'; readonly unit: string }
   | { readonly kind: 'ended'; readonly code: number }
 
+/** Why a run of a unit failed, as systemd names it. `resources` is a command that could not be set up. */
+export type UnitFailure = 'exit-code' | 'signal' | 'timeout' | 'resources' | 'start-limit-hit'
+
 export interface Unit {
   /** Replaced by `daemon-reload`. */
   definition: UnitDefinition
@@ -43,8 +46,8 @@ export interface Unit {
   job: Job | null
   /** The result of the last job. */
   result: JobResult
-  /** systemd's result for the last run, such as "exit-code"; empty on success. */
-  failure: string
+  /** systemd's result for the last run; null on success. */
+  failure: UnitFailure | null
   restarts: number
   /** The current window of the start rate limit. */
   starts: { readonly count: number; readonly sinceUs: Micros }
