@@ -1,6 +1,9 @@
 # The known departures from real etcd, by area and ID. `npm run golden` generates the end of
 # docs/fidelity.md from this file, and the differential tests excuse a difference only by an ID.
 #
+# A `Departure:` comment needs a row if it can change a cluster, a write, an expiry or a lock, or a
+# wait by more than 3 s. It then ends with "See `ID` in docs/fidelity.md.", which a test checks.
+#
 # direction: "safer" if a scenario can pass where etcd fails, else "stricter" if it can fail where etcd works, else "neutral"
 # releases:  the simulated versions that are affected, such as ["3.4", "3.5"]; omitted if all from 3.4 on
 # when:      the situation
@@ -15,6 +18,61 @@ Membership and bootstrap:
     when: The discovery service loses power during a request
     etcd: Waits for ever if it was built before Go 1.13, which enables TCP keep-alive by default
     simulator: Notices by TCP keep-alive, like the build with Go 1.19 that was recorded
+    evidence: source
+  redirected-registration:
+    direction: safer
+    releases: ["0.4"]
+    when: The discovery service redirects a registration
+    etcd: A build of 2014 uses up one of its attempts to switch to the new host
+    simulator: Follows the redirect within the attempt, like the build with Go 1.19 that was recorded
+    evidence: source
+  data-dir-of-0-4:
+    direction: safer
+    releases: ["0.4"]
+    when: A member without `-data-dir` restarts under another name
+    etcd: Derives the directory from the name, and so starts without its data
+    simulator: Always uses `default.etcd`, and finds its data
+    evidence: source
+  step-down-of-0-4:
+    direction: safer
+    releases: ["0.4"]
+    when: A leader steps down while its heartbeats are unanswered
+    etcd: Stops them one after the other, and each can be sent several more times. It answers nothing meanwhile
+    simulator: Stops them together, after at most one more each
+    evidence: source
+  etcd-2:
+    direction: safer
+    when: A unit runs `etcd2`, or an image of etcd 2
+    etcd: Has the Raft, the defaults and the bugs of etcd 2
+    simulator: Runs 3.4 with the v2 API, and warns
+    evidence: source
+  discovery-service-timeouts:
+    direction: safer
+    releases: ["0.4", "3.4", "3.5", "3.6"]
+    when: The etcd behind the discovery service of 2014 goes silent
+    etcd: The service probes an open connection after 30 s, and gives up a dial after 30 s
+    simulator: Probes after 15 s, and has no limit of its own for a dial
+    evidence: source
+  discovery-service-retries:
+    direction: stricter
+    releases: ["0.4", "3.4", "3.5", "3.6"]
+    when: The etcd behind the discovery service of 2019 is briefly down
+    etcd: The service retries for a while
+    simulator: The service returns an error at once
+    evidence: source
+  discovery-service-store:
+    direction: safer
+    releases: ["0.4", "3.4", "3.5", "3.6"]
+    when: The discovery service of 2019 stores a token
+    etcd: Keeps it in the v3 store, which has its own indexes and history
+    simulator: Keeps it in the v2 store of a 3.4 member
+    evidence: source
+  duplicate-name-in-v3-discovery:
+    direction: neutral
+    releases: ["3.6", "3.7"]
+    when: Two members register the same name in v3 discovery
+    etcd: Runs Raft under the ID that the member list has for that name, and cannot take part in an election
+    simulator: Only logs that ID, and cannot take part either
     evidence: source
   remove-both-followers:
     direction: safer
@@ -38,10 +96,10 @@ Membership and bootstrap:
     simulator: Exits at once, as Debian's build of 3.4.23 was measured to do
     evidence: source
   http-call-at-stop:
-    direction: neutral
+    direction: stricter
     when: A member stops while a call through its JSON gateway or a v2 watch waits
     etcd: Ends the call with status 503, and the watch with an empty response. A waiter for a lock gives up its key
-    simulator: Resets the connection. The key stays until its lease ends
+    simulator: Resets the connection. The key stays until its lease ends, and blocks the next waiter
     evidence: measured
   lookup-at-start:
     direction: stricter
@@ -92,9 +150,42 @@ Membership and bootstrap:
   wal-after-failed-start:
     direction: safer
     when: A first start fails on `--listen-metrics-urls` or `--v2-deprecation`
-    etcd: Can leave a WAL without entries (`wal-without-members`)
-    simulator: Leaves such a WAL only after a kill, a power failure or an invalid `--auth-token`
+    etcd: Can leave a WAL without entries (`wal-without-members`). After an unusable metrics address, a corrected static cluster never formed in three of six runs
+    simulator: Leaves such a WAL only after a kill, a power failure or an invalid `--auth-token`, so the cluster forms
+    evidence: measured
+  discovery-after-failed-start:
+    direction: stricter
+    releases: ["3.4", "3.5", "3.6"]
+    when: A member has used v2 discovery, fails on `--listen-metrics-urls`, and is started again
+    etcd: Restarts from its WAL
+    simulator: Has no WAL, repeats the discovery, and exits
+    evidence: measured
+  ports-at-stop:
+    direction: safer
+    releases: ["3.5", "3.6", "3.7"]
+    when: SIGTERM while watches are open on several listen URLs with one port
+    etcd: Waits 7 s for each URL, in a random order. With two, the stop took 15 s
+    simulator: Waits 7 s for each port, so that stop takes 8 s
+    evidence: measured
+  streams-during-corruption-check:
+    direction: stricter
+    when: The initial corruption check waits for a silent peer
+    etcd: Has opened its streams, so the other peers count it as connected when they check a membership change. Its metrics port is still closed
+    simulator: Connects to its peers after the check. A request to the metrics port waits
     evidence: source
+  promotion-at-leader-change:
+    direction: stricter
+    when: A follower forwards `member promote` while the leader is unreachable
+    etcd: Retries for 7 s, and so can reach the next leader
+    simulator: Tries each URL of the known leader once
+    evidence: source
+  join-with-removed-id:
+    direction: stricter
+    releases: ["3.4"]
+    when: A wiped machine joins through a member whose list still has its removed ID
+    etcd: Takes that ID. In two of two runs, it learnt of the removal and exited
+    simulator: Can get a heartbeat first, and panic
+    evidence: measured
   ipv6-peer-url-spelling:
     direction: stricter
     releases: ["3.5", "3.6", "3.7"]
@@ -215,7 +306,19 @@ Upgrades and storage:
     direction: safer
     when: A member is killed just after it has applied a cluster version or a downgrade
     etcd: Its database lacks that until the next commit
-    simulator: The database has it at once
+    simulator: The database has it at once. The target of a downgrade is also in the v2 store, and so in a snapshot
+    evidence: source
+  version-monitor-phase:
+    direction: safer
+    when: A new leader decides the cluster version, or ends a downgrade
+    etcd: Counts its intervals from the election, and checks for the end of a downgrade in a separate loop
+    simulator: The seed shortens the first interval, and one loop does both, so either can happen seconds earlier
+    evidence: source
+  moved-data-dir:
+    direction: stricter
+    when: "`move-dir` moves the directory of a running member"
+    etcd: Goes on writing to its open files in the new place
+    simulator: The new directory lacks those writes
     evidence: source
   overlapping-own-snapshots:
     direction: safer
@@ -309,18 +412,18 @@ Peer transport:
     simulator: Delivers the snapshot
     evidence: measured
   stream-to-paused-peer:
-    direction: neutral
+    direction: stricter
     releases: ["3.5", "3.6", "3.7"]
     when: A member is paused for several minutes
-    etcd: Its receive buffer fills up. The leader's write then times out, and the peer becomes inactive
-    simulator: The same happens once 4,096 packets and timers are waiting, whatever their size, and without the wait for the timeout
+    etcd: Its receive buffer fills up. The leader's write then times out after 5 s, and the peer becomes inactive
+    simulator: The peer becomes inactive as soon as 4,096 packets and timers are waiting, whatever their size
     evidence: source
   close-of-stalled-connection:
     direction: safer
     when: A program closes a connection whose data a partition is holding back
-    etcd: Linux still delivers the data if the partition heals within about 100 s, so an HTTP request can arrive after its client has given up
+    etcd: Linux still delivers the data if the partition heals within about 100 s. A write through a member that was stopped during a short partition committed afterwards. An HTTP request can likewise arrive after its client has given up
     simulator: Discards the data. Use `hold` for a request that arrives late
-    evidence: source
+    evidence: measured
   version-request-to-deaf-peer:
     direction: stricter
     releases: ["3.4", "3.5"]
@@ -329,10 +432,46 @@ Peer transport:
     simulator: The request waits until the cut ends, and so does the exit, as in `shutdown-waits-for-frozen-peer`
     evidence: measured
   reset-of-paused-server:
-    direction: neutral
+    direction: safer
     when: A fault resets a connection to a paused member
-    etcd: Notices it when it resumes
+    etcd: Notices it when it resumes, and may carry out the request first
     simulator: Gives up the request at once
+    evidence: source
+  send-buffer:
+    direction: safer
+    when: The stream to a peer stalls after heavy traffic
+    etcd: Linux has enlarged the send buffer, so the write times out later, and messages are held up for longer
+    simulator: The buffer always has 40 kB
+    evidence: source
+  streams-after-snapshot:
+    direction: safer
+    when: A member applies a snapshot from the leader
+    etcd: Closes and reopens the connections to all peers, which loses the messages in flight
+    simulator: Keeps the connections
+    evidence: source
+  overtaken-post:
+    direction: stricter
+    when: A Raft message waits for a dial while another post to that peer completes
+    etcd: Sends it at once on the connection that became idle
+    simulator: Sends it when the dial times out
+    evidence: source
+  keep-alive-probes:
+    direction: safer
+    when: A silent connection is probed over a lossy link
+    etcd: Probes can be lost, and the connection can fail
+    simulator: Random loss does not affect a probe
+    evidence: source
+  stale-idle-connection:
+    direction: stricter
+    when: A server loses power and boots while a client has an idle connection to it
+    etcd: A keep-alive probe closes the connection, or Go repeats a GET on a new one
+    simulator: The next request fails
+    evidence: source
+  shared-address:
+    direction: stricter
+    when: Two hosts have the same address
+    etcd: Each of them reaches itself at that address
+    simulator: Every host reaches the one that got the address last
     evidence: source
   tls-dial-to-paused-member:
     direction: safer
@@ -492,6 +631,13 @@ Maintenance and HTTP endpoints:
     etcd: Answers
     simulator: "404"
     evidence: source
+  v1-and-tls-of-0-4:
+    direction: stricter
+    releases: ["0.4"]
+    when: The v1 API, or TLS
+    etcd: Supports both
+    simulator: Answers 404 on the paths of v1, and has no TLS
+    evidence: source
   gateway-proto-errors:
     direction: neutral
     releases: ["3.6", "3.7"]
@@ -627,18 +773,48 @@ etcdctl:
       server refuses, and logs in again when a watch is cancelled for its token
     simulator: Logs in once, and uses the token for every call
     evidence: source
-  etcdctl-lock-on-server:
-    direction: neutral
-    when: "`etcdctl lock` or `elect` waits on a member that is stopping"
-    etcd: The client implements the queue, and cannot read it again until it has reconnected
-    simulator: Calls the member's Lock or Election service, and so can still get its turn
-    evidence: measured
-  etcdctl-reconnect-backoff:
+  connected-endpoints:
     direction: safer
-    when: A member stays down for more than a few seconds while a watch or another long command needs it
-    etcd: gRPC waits 1.6 times longer after each attempt. A watch resumed 10 s after its member, which had been away for 18 s
-    simulator: Tries again every second
+    when: An endpoint of etcdctl or of v3 discovery is paused, is cut off, or returns
+    etcd: Sends calls to a silent endpoint until a ping fails, and uses a returned one only after its backoff. Beside a paused member, 15 of 20 handovers of a lock took 6 s or more
+    simulator: Knows at once which endpoints are connected, so it avoids the first and uses the second immediately
     evidence: measured
+  order-of-endpoints:
+    direction: safer
+    when: etcdctl has several connected endpoints
+    etcd: Uses them in turn, from a position that is drawn again whenever a connection becomes ready
+    simulator: The seed draws the endpoint of each call, so a series of calls can miss a faulty member, or meet it repeatedly
+    evidence: source
+  shared-backoff:
+    direction: safer
+    when: Several endpoints of etcdctl or of v3 discovery are down
+    etcd: Each endpoint has its own backoff
+    simulator: One backoff covers all endpoints, so a reconnection can come seconds earlier or later
+    evidence: source
+  keep-alive-poll:
+    direction: safer
+    when: A lease is renewed, or given up, close to its deadline
+    etcd: The client polls at intervals that drift
+    simulator: Rounds the time of a poll to 500 ms
+    evidence: source
+  endpoint-health-in-turn:
+    direction: stricter
+    when: "`endpoint health` with several silent endpoints"
+    etcd: Asks all at once, and ends after one timeout
+    simulator: Asks one after the other, and waits for each
+    evidence: source
+  snapshot-save-timeout:
+    direction: stricter
+    when: "`snapshot save` takes longer than the default command timeout"
+    etcd: Waits without a limit
+    simulator: Fails
+    evidence: source
+  derived-lease-id:
+    direction: stricter
+    when: A named `lease grant` is sent twice
+    etcd: The server chooses the IDs, and grants two leases
+    simulator: The ID comes from the name of the step, so the second grant fails
+    evidence: source
   etcdctl-retries:
     direction: stricter
     when: LeaseGrant, LeaseRevoke, Alarm or MoveLeader fails with code 14
@@ -651,6 +827,76 @@ etcdctl:
     when: The Go client resumes a watch after a progress notification
     etcd: Can repeat the events of that revision
     simulator: etcdctl requests no notifications
+    evidence: source
+
+Machines and user-data:
+  other-unit-types:
+    direction: safer
+    when: A service depends on a mount, a timer or another unit that is not a service
+    etcd: That unit can be missing, fail or take time, and a timer starts its service
+    simulator: It always exists, and does nothing
+    evidence: source
+  required-ordering-cycle:
+    direction: safer
+    when: Every job of an ordering cycle is required
+    etcd: systemd rejects the request
+    simulator: Deletes one job, and runs the others
+    evidence: source
+  exit-before-notification:
+    direction: stricter
+    when: A `Type=notify` service ends cleanly before it is ready, as on SIGTERM
+    etcd: The result is `protocol`, so `Restart=on-failure` and `on-abnormal` restart it
+    simulator: Counts it as a success, which only `always` and `on-success` restart
+    evidence: source
+  containers:
+    direction: safer
+    when: etcd runs in a container, or through `etcd-wrapper`
+    etcd: The image has to be pulled, and the container can have its own network and files. The wrapper has a default tag
+    simulator: The image is always there. etcd runs in the foreground with the host's network and disk, by default in the machine's version
+    evidence: source
+  datasource-check:
+    direction: safer
+    when: A datasource of coreos-cloudinit does not respond
+    etcd: Each check of its availability waits for a timeout
+    simulator: A check takes no time
+    evidence: source
+  ignition-resources:
+    direction: safer
+    when: An Ignition config refers to remote files or other configs
+    etcd: Fetches them, and waits or stops the boot if that fails
+    simulator: Boots without them
+    evidence: source
+  ignition-validation:
+    direction: safer
+    when: Invalid disks, partitions, RAID arrays, LUKS volumes, S3 URLs, or in spec 2 proxies, headers and `create`; `http_headers` in Butane's first spec
+    etcd: Rejects the config
+    simulator: May accept it
+    evidence: source
+  ignition-spec-2:
+    direction: safer
+    when: Current Flatcar gets a config of Ignition spec 2
+    etcd: Converts it to spec 3.1, and [refuses some valid ones](reference/clusters.md#user-data)
+    simulator: Applies it as Ignition 0.36 did
+    evidence: source
+  unsupported-configs:
+    direction: stricter
+    when: A Butane variant other than `flatcar` and `fcos`, a section that only `fcos` has, or a quoted comma or semicolon in a parameter of a `data:` URL
+    etcd: Accepts the config
+    simulator: Can reject it, or report an unknown key
+    evidence: source
+
+Applications under test:
+  application-sockets:
+    direction: safer
+    when: An application's peer stops reading, or the link loses packets
+    etcd: Writes block once the buffers are full, and acknowledgements can be lost
+    simulator: Buffers are unbounded, and acknowledgements always arrive
+    evidence: source
+  drift-of-set-timers:
+    direction: safer
+    when: The drift of a host's clock changes while an application's timer is set
+    etcd: The timer follows the new rate
+    simulator: The timer keeps its time
     evidence: source
 
 # coreos-cloudinit, Butane and etcd read YAML with go-yaml. etcdsim converts the errors of js-yaml.

@@ -145,7 +145,9 @@ export function requireEtcdVersion(text: string): EtcdVersion {
   )
 }
 
-/** Departure: etcd 2 is simulated by etcd 3.4 with the v2 API. */
+/**
+ * Departure: etcd 2 is simulated by etcd 3.4 with the v2 API. See `etcd-2` in docs/fidelity.md.
+ */
 export const ETCD2_VERSION: EtcdVersion = '3.4'
 
 /** Returns true for an executable that runs etcd. Its name is also the source of etcd's journal lines. */

@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { parse, stringify } from 'yaml'
 import { fidelityPage, isKnownDeparture } from '../../scripts/docs/departures.ts'
@@ -32,6 +33,17 @@ test('a departure excuses a difference only by its ID and on its releases', () =
   expect(isKnownDeparture('json-log', '3.5')).toBe(true)
   expect(isKnownDeparture('json-log', '3.4')).toBe(false)
   expect(() => isKnownDeparture('no-such-row', '3.5')).toThrow('exactly one row')
+})
+
+test('each departure that a comment names has a row', () => {
+  const folder = new URL('../../src/', import.meta.url)
+  const ids = readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith('.ts'))
+    .map((file) => readFileSync(new URL(file, folder), 'utf8'))
+    .flatMap((text) => text.match(/[\w-]+(?=`( and `[\w-]+`)? in docs\/fidelity\.md)/g) ?? [])
+
+  expect(ids).toContain('ports-at-stop')
+  for (const id of ids) expect(() => isKnownDeparture(id, '3.7')).not.toThrow()
 })
 
 test('a missing or outdated entry is an error', () => {

@@ -38,6 +38,7 @@ function hasHigherTerm({ term, peers, settings }: GoRaft, input: RaftInput): boo
  * its RPC completes. Until then the member handles no input and responds to no request.
  *
  * Departure: goraft stops the heartbeats one after another; here they all stop concurrently.
+ * See `step-down-of-0-4` in docs/fidelity.md.
  *
  * @returns The deferred inputs once the last RPC has completed; until then, none.
  *
@@ -82,6 +83,7 @@ function completeRpc(
  * picks one at random, so the driver draws `tickBeforeStop`.
  *
  * Departure: in goraft the tick can win repeatedly; here at most once, as in all recordings.
+ * See `step-down-of-0-4` in docs/fidelity.md.
  */
 export const tickRacesStop = ({ steppingDown, peers }: GoRaft, peer: string): boolean =>
   steppingDown?.rpcs.get(peer) === false && peers.get(peer)?.tickPending === true

@@ -56,6 +56,7 @@ export const INITIAL_FETCH_STAGE: FetchStage = { kind: 'checking', checks: 0, wa
  * @param nowUs - The machine's monotonic time.
  *
  * Departure: an availability check takes no time, even if the server does not respond.
+ * See `datasource-check` in docs/fidelity.md.
  * Source: coreos-cloudinit 1.14, coreos-cloudinit.go, main and selectDatasource.
  */
 export function stepFetch(

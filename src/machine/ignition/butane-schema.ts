@@ -214,6 +214,7 @@ const ARGUMENTS = listType(stringType('KernelArgument'))
  *
  * Departure: the first release has separate types for file contents and remote configs, which have
  * other names in messages and no `http_headers`. Here they share one type.
+ * See `ignition-validation` in docs/fidelity.md.
  * Source: Butane 0.19.0, base/v0_1 to base/v0_6_exp, schema.go; order: Ignition 2.17,
  * config/v3_4/types.
  */

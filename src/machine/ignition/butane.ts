@@ -81,6 +81,7 @@ export interface ButaneTranslation {
  *
  * Departure: only `flatcar` and `fcos` are supported, without the sections that only `fcos` has,
  * such as `boot_device`. Any other variant is reported as unknown.
+ * See `unsupported-configs` in docs/fidelity.md.
  * Source: Butane 0.19.0, config/config.go, TranslateBytes; config/util/util.go, TranslateBytes.
  */
 export function translateButane(text: string): ButaneTranslation {

@@ -28,6 +28,7 @@ import { parseUnitSections } from './unit-text.ts'
  * @param minor - The minor version of the Ignition spec, e.g. 3 for 3.3.0.
  *
  * Departure: disks, partitions, RAID arrays and LUKS volumes are not validated. Filesystems are.
+ * See `ignition-validation` in docs/fidelity.md.
  * Source: Ignition 2.17, config/v3_3/types and config/v3_4/types, Validate.
  */
 export function validateIgnitionConfig(

@@ -76,6 +76,7 @@ function percentDecode(data: string): string {
  * Returns Ignition's error for an invalid `data:` URL, or undefined.
  *
  * Departure: a comma or semicolon inside a quoted parameter ends that parameter.
+ * See `unsupported-configs` in docs/fidelity.md.
  * Source: vincent-petithory/dataurl, lex.go and dataurl.go, as used by Ignition 2.17.
  */
 export function validateDataUrl(url: string): string | undefined {

@@ -36,6 +36,7 @@ export function validateRequiredSource(struct: TypedStruct): string | undefined 
  * Validates a source URL. An empty URL is valid.
  *
  * Departure: S3 URLs (`s3:`, `arn:`) are not validated beyond their scheme.
+ * See `ignition-validation` in docs/fidelity.md.
  * Source: Ignition 2.17, config/v3_4/types/url.go, validateURL.
  */
 export function validateSourceUrl(source: string, schemes = SCHEMES): string | undefined {

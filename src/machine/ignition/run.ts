@@ -35,6 +35,7 @@ const MAX_BACKOFF_US = seconds(5)
  * @param attempt - 1-based.
  *
  * Departure: resources that the config references (remote files, merged configs) are not fetched.
+ * See `ignition-resources` in docs/fidelity.md.
  * Source: Ignition 2.17, internal/resource/http.go.
  */
 export function runIgnition(

@@ -2,7 +2,7 @@
 // from spec 3. A config is a sequence of writes, so entries may repeat; files.ts combines them.
 //
 // Departure: Flatcar with Ignition 2 converts such a config to spec 3.1 instead, and refuses some
-// valid ones. docs/reference/clusters.md lists them.
+// valid ones. docs/reference/clusters.md lists them. See `ignition-spec-2` in docs/fidelity.md.
 // Source: flatcar/ignition v0.36.2, config/v2_0/types to config/v2_4/types.
 
 import { goQuote } from '../../base/go/quote.ts'
@@ -112,7 +112,7 @@ export function spec2Schema(minor: number): ButaneStruct {
  * Validates a config of spec 2.`minor`.
  *
  * Departure: disks, RAID arrays, proxies, HTTP headers and the deprecated `create` objects are
- * checked only for their keys and types.
+ * checked only for their keys and types. See `ignition-validation` in docs/fidelity.md.
  */
 export function validateSpec2(
   schema: ButaneStruct,

@@ -65,7 +65,7 @@ export const isDetached = ({ args }: Command): boolean =>
  * earlier, such as `docker logs -f`, is treated as that container.
  *
  * Departures: the container shares the host's network and disk and stays in the foreground. Mapped
- * ports and volumes are replaced by their host-side values.
+ * ports and volumes are replaced by their host-side values. See `containers` in docs/fidelity.md.
  */
 export function unwrapEtcdContainer(
   command: Command,

@@ -26,6 +26,7 @@ export interface EtcdCommand extends StartOptions {
  * Returns undefined if a unit's command runs no etcd.
  *
  * Departure: etcd 2 is simulated by etcd 3.4 with the v2 API enabled.
+ * See `etcd-2` in docs/fidelity.md.
  */
 export function toEtcdCommand(
   command: Command,

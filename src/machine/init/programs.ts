@@ -28,6 +28,7 @@ export function startProgram(
   if (etcd !== undefined) {
     const { executable, args, etcdVersion } = etcd
     // Departure: the wrapper's image is always available, and its default tag is the machine's version.
+    // See `containers` in docs/fidelity.md.
     const tag = ['ETCD_IMAGE_TAG', `v${capabilitiesOf(system.etcdVersion).release}`] as const
     const env = executable === 'etcd-wrapper' ? new Map([tag, ...etcd.env]) : etcd.env
     return system.spawn('etcd', executable, { args, env, ...visible }, etcdVersion)

@@ -50,6 +50,7 @@ function queueJob(unit: Unit, kind: Job['kind']): void {
  * other job requires.
  *
  * Departure: systemd rejects the request if every job in the cycle is required.
+ * See `required-ordering-cycle` in docs/fidelity.md.
  */
 function breakCycles(systemd: Supervisor, name: string): void {
   const { units } = systemd

@@ -2,6 +2,7 @@
 // client that notices the fault can reconnect at once.
 //
 // Departure: a server learns of the end of its connection immediately, even if it is paused.
+// See `reset-of-paused-server` in docs/fidelity.md.
 
 import { type SimTime, seconds } from '../../base/time.ts'
 import type { NetworkEnv } from './environment.ts'

@@ -148,7 +148,10 @@ function receiveAsServer(
   }
 }
 
-/** Departure: a TLS handshake takes no round trips of its own. */
+/**
+ * Departure: a TLS handshake takes no round trips of its own.
+ * See `tls-dial-to-paused-member` in docs/fidelity.md.
+ */
 function receiveSyn(network: Network, env: NetworkEnv, connection: Connection): void {
   const { serverHost, port, serverAddress } = connection
   const listener = env.listener(serverHost, port, serverAddress)

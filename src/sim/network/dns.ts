@@ -113,7 +113,7 @@ export interface HostAddresses {
  * Assigns addresses to a host, replacing its previous ones.
  *
  * Departure: if two hosts have the same address, it resolves to the last one assigned, even from
- * the other host.
+ * the other host. See `shared-address` in docs/fidelity.md.
  */
 export function assignAddresses(network: Network, number: number, assigned: HostAddresses): void {
   const { hosts, names } = network

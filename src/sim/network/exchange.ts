@@ -191,6 +191,7 @@ export function restartKeepAlive(env: NetworkEnv, exchange: Exchange): void {
  * with unacknowledged data is not probed, so it fails only after the last retransmission.
  *
  * Departure: a probe is answered at once, and random packet loss does not affect it.
+ * See `keep-alive-probes` in docs/fidelity.md.
  */
 function probeConnection(network: Network, env: NetworkEnv, exchange: Exchange): void {
   const { connection } = exchange
@@ -324,6 +325,7 @@ function countInPool(
  *
  * Departure: an idle connection sends no keep-alive probes. If its server has lost power and booted
  * again, the next request fails, even a GET that Go would repeat on a new connection.
+ * See `stale-idle-connection` in docs/fidelity.md.
  */
 function takeIdle(
   network: Network,

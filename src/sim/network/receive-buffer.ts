@@ -41,6 +41,7 @@ function dialNeedsProcess(network: Network, env: NetworkEnv, syn: Packet): boole
  * control would make their sender wait, and lose nothing.
  *
  * Departure: the write fails at once, not after etcd's write timeout.
+ * See `stream-to-paused-peer` in docs/fidelity.md.
  */
 export function dropOnOverflow(network: Network, env: NetworkEnv, packet: Packet): boolean {
   const isPeerStream =

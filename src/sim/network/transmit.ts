@@ -75,6 +75,7 @@ export function sendToClient(
  * should send the packet.
  *
  * Departure: a FIN or reset discards the buffer. Linux would still deliver it before a FIN.
+ * See `close-of-stalled-connection` in docs/fidelity.md.
  */
 function bufferIfStalled(
   network: Network,

@@ -184,7 +184,7 @@ export function killProgram(core: Core, { machine, program, signal }: Of<'kill'>
 /**
  * Copies a directory, and removes the original for `move-dir`. A process that is using a moved
  * directory keeps its open files. Departure: that process's later writes do not reach the new
- * directory.
+ * directory. See `moved-data-dir` in docs/fidelity.md.
  */
 export function copyDirectory(core: Core, action: Of<'move-dir' | 'copy-dir'>): void {
   const machine = core.machineByName(action.machine)

@@ -61,6 +61,7 @@ const MAX_REQUESTS = 10
 /**
  * go-etcd limits only the dial. Since Go 1.13 a dial also enables TCP keep-alive, and the recordings
  * are of a build with Go 1.19. Departure: a build of 2014 waits forever for a host that has lost power.
+ * See `keep-alive-of-0-4` in docs/fidelity.md.
  */
 const TIMEOUTS: Timeouts = { dial: seconds(1), header: NEVER, total: NEVER, hasKeepAlive: true }
 /** The statuses that go-etcd returns to its caller. Any other is retried or redirected. */
@@ -139,6 +140,7 @@ function handleResponse(call: GoEtcdCall, system: System): GoEtcdResult | undefi
  *
  * Departure: binaries built in 2014 did not follow a redirected PUT in net/http. go-etcd switched
  * to the new host instead, which used up an attempt. The recordings were made with a newer Go.
+ * See `redirected-registration` in docs/fidelity.md.
  *
  * Source: test/fixtures/etcd-0.4/own-discovery-cluster.json; Go 1.19, net/http/client.go,
  * defaultCheckRedirect.

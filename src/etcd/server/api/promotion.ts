@@ -65,7 +65,7 @@ export function parsePromotionError(status: number, body: string): MembershipErr
 /**
  * Handles a learner promotion request on the peer port. A non-leader forwards it to the leader.
  * Departure: only the currently known leader is tried, once per URL; upstream retries for seven
- * seconds.
+ * seconds. See `promotion-at-leader-change` in docs/fidelity.md.
  * Source: etcd v3.4.23, etcdserver/api/etcdhttp/peer.go, peerMemberPromoteHandler;
  * etcdserver/server.go, PromoteMember.
  */

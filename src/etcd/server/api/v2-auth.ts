@@ -45,6 +45,7 @@ interface V2AuthRequest {
  * Handles `/v2/auth`. Authentication is always disabled, there are no users, and the only role is
  * the built-in `root`.
  * Departure: users and roles cannot be created; a valid request gets an internal error.
+ * See `v2-auth` in docs/fidelity.md.
  * Source: etcd v3.4.23, etcdserver/api/v2http/client_auth.go.
  */
 export function handleV2Auth(server: ApiMember, routed: RoutedRequest, system: System): void {

@@ -135,6 +135,7 @@ export function applySnapshot(
 /**
  * Updates the transport's peers to match the membership after a snapshot.
  * Departure: etcd closes and reopens all connections.
+ * See `streams-after-snapshot` in docs/fidelity.md.
  */
 function syncPeers({ id: ownId, membership, transport }: Replica, system: System): void {
   const { members } = membership

@@ -32,7 +32,10 @@ export const isOlder = (a: string, b: string): boolean => shortVersion(a) < shor
 /** The cluster version while some member's version is still unknown. */
 export const MIN_CLUSTER_VERSION = '3.0.0'
 
-/** Departure: the versions reach the database at once, and not with the next batch. */
+/**
+ * Departure: the versions reach the database at once, and not with the next batch.
+ * See `versions-stored-at-once` in docs/fidelity.md.
+ */
 function storeVersions(replica: Replica, change: Partial<VersionRecord>, system: System): void {
   replica.versions = { ...replica.versions, ...change }
   updateDatabase(replica.config.dataDir, { versions: replica.versions }, system.disk)

@@ -157,6 +157,7 @@ export const CLUSTER_VERSION_PATH = '/0/version'
  * The v2 store key that holds the target version of a downgrade.
  *
  * Departure: etcd keeps the target version in the backend database.
+ * See `versions-stored-at-once` in docs/fidelity.md.
  */
 const DOWNGRADE_PATH = '/0/downgrade'
 

@@ -506,6 +506,7 @@ function finishBoot(boot: Boot, plan: RaftPlan, system: System): BootResult | un
     return failStart(config, 'server', authError, system)
   }
   // Departure: etcd has already started Raft when it finds these errors, and so leaves a WAL.
+  // See `wal-after-failed-start` and `discovery-after-failed-start` in docs/fidelity.md.
   const error = validateV2Stage(config) ?? bindMetrics(config, system)
   if (error !== undefined) return failStart(config, 'listeners', error, system)
   return { kind: 'member', plan }

@@ -39,6 +39,7 @@ export const INVALID_AUTH_OPTIONS = 'auth: invalid auth options'
 
 /**
  * Departure: valid JWT options are accepted, but simple tokens are issued instead of JWTs.
+ * See `jwt` in docs/fidelity.md.
  *
  * Source: etcd v3.5.16, auth/store.go, NewTokenProvider.
  */

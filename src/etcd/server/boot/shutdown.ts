@@ -129,6 +129,7 @@ function portsAfter(server: Server, port: number): readonly number[] {
  * on it or streams, such as watches, are open.
  *
  * Departure: etcd closes each listen URL on its own, in a random order.
+ * See `ports-at-stop` in docs/fidelity.md.
  * Source: etcd v3.5.30, embed/etcd.go, Close and stopServers; measured on 3.5 to 3.7.
  */
 function drainClients(
@@ -260,6 +261,7 @@ const PEER_DRAIN_US = seconds(1)
  * Go's HTTP server cancels its pending read with a deadline, and etcd's listener overwrites that deadline.
  *
  * Departure: etcd exits sooner if the next probe of every peer arrives within the second.
+ * See `peer-drain` in docs/fidelity.md.
  * Source: etcd v3.7.1, embed/etcd.go, servePeers; client/pkg/transport/timeout_conn.go. Measured on
  * 3.4 to 3.7, for leaders and followers.
  */

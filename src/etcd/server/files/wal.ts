@@ -39,7 +39,10 @@ export interface Wal {
   buffer: WalRecord[]
 }
 
-/** A segment ends at the first snapshot after this many entries. Departure: in etcd, it ends at 64 MB. */
+/**
+ * A segment ends at the first snapshot after this many entries. Departure: in etcd, it ends at 64 MB.
+ * See `wal-segments` in docs/fidelity.md.
+ */
 export const SEGMENT_ENTRIES = 10_000
 /** The number of segments that are kept even if a snapshot covers them. */
 const MIN_SEGMENTS = 2

@@ -389,6 +389,7 @@ function buildConfig(
     return profile.dropsRepeatedUrls ? [...new Set(urls)] : urls
   }
   // Departure: nothing listens on the path of a Unix socket.
+  // See `unix-socket-paths` in docs/fidelity.md.
   const addressesOf = (flag: string) =>
     urlsOf(flag)
       .filter((url) => !isSocketPath(url))

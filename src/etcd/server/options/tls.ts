@@ -6,6 +6,7 @@ import { getSetting, type Settings } from './flags.ts'
  *
  * Departure: traffic is never encrypted, and the files are not read: each is assumed
  * to hold a valid certificate. The settings are not logged.
+ * See `tls-certificates` in docs/fidelity.md.
  */
 export interface TlsSettings {
   /** File paths. Each is empty if it is not set. */

@@ -125,6 +125,7 @@ function warnIfNewer(id: HexId, remote: string, system: System): void {
  * once all members run the target version.
  *
  * Departure: upstream checks for the end of a downgrade in a separate loop.
+ * See `version-monitor-phase` in docs/fidelity.md.
  * Source: etcd v3.4.23, etcdserver/server.go, monitorVersions; cluster_util.go,
  * decideClusterVersion.
  */
@@ -135,6 +136,7 @@ function decideVersion(server: VersionMonitorMember, system: System): void {
   const driftUs = (system.monotonic() - monitor.startedUs) % seconds(1)
   // Departure: upstream counts from the election. The seed shortens the first interval, because a
   // real election is not at the same time in every run.
+  // See `version-monitor-phase` in docs/fidelity.md.
   const phaseUs = monitor.term === server.raft.term ? 0 : drawPhase(system, INTERVAL_US - driftUs)
   monitor.term = server.raft.term
   system.setTimer(VERSION_MONITOR_TIMER, 0, INTERVAL_US - driftUs - phaseUs)

@@ -62,7 +62,7 @@ const FAILING_WRITE = 4
  * The data that fits into the send buffer of a stalled connection, and the size of a message
  * without entries. A leader's heartbeats fill the buffer in about a minute.
  *
- * Departure: Linux enlarges the buffer of a busy connection.
+ * Departure: Linux enlarges the buffer of a busy connection. See `send-buffer` in docs/fidelity.md.
  * Source: measured with etcd 3.5.30 on Linux, with the default of `net.ipv4.tcp_wmem`.
  */
 const SEND_BUFFER_BYTES = 40_000

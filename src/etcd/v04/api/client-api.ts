@@ -39,6 +39,7 @@ const KEYS_METHODS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'PUT', 'POST',
  * Handles a request on the client port.
  *
  * Departure: the v1 API is not implemented; its paths return 404.
+ * See `v1-and-tls-of-0-4` in docs/fidelity.md.
  *
  * Source: etcd v0.4.9, server/server.go, installV2.
  */

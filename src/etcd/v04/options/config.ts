@@ -171,6 +171,7 @@ function buildConfig(
 /**
  * Departure: 0.4.9 derives the default data directory from the member name; here it is fixed. The
  * recordings omit `-data-dir`, yet a machine restarted under another name finds its data.
+ * See `data-dir-of-0-4` in docs/fidelity.md.
  */
 const DEFAULT_DATA_DIR = 'default.etcd'
 

@@ -58,6 +58,7 @@ const PROBES = { count: 10, intervalUs: seconds(1) }
  * Linux's backoff and holds up those behind it.
  *
  * Departure: buffers are unbounded, so a writer never blocks, and acknowledgements are never lost.
+ * See `application-sockets` in docs/fidelity.md.
  */
 export class TcpSocket {
   readonly local: TcpAddress

@@ -83,6 +83,7 @@ class MachineClock {
   /**
    * Converts a duration on this clock to virtual time.
    * Departure: a timer that is already set is not affected by a later change of the drift rate.
+   * See `drift-of-set-timers` in docs/fidelity.md.
    */
   toVirtualDuration(duration: SimTime): SimTime {
     return Math.round((duration * 1_000_000) / (1_000_000 + this.driftPpm))

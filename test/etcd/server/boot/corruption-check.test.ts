@@ -48,7 +48,7 @@ test.each([
 test('answers a request on the peer port only after the check', () => {
   const records = restartWithCheck([PAUSE, { at: '10s', curl: { url: 'http://m1:2380/version' } }])
 
-  const response = records.find(({ event }) => event.kind === 'client.response')
+  const response = records.find(({ event }) => event.kind === 'client.responded')
   expect(response?.t).toBeGreaterThan(seconds(12))
 })
 

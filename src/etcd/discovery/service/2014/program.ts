@@ -56,6 +56,7 @@ const STORAGE: Endpoint = { host: '127.0.0.1', port: 4001 }
 /**
  * The service uses Go's default HTTP client, which waits for a response without a limit, but enables TCP
  * keep-alive. Departure: the real client limits the dial to 30 s, and probes after 30 s instead of 15 s.
+ * See `discovery-service-timeouts` in docs/fidelity.md.
  */
 const TIMEOUTS: Timeouts = { dial: NEVER, header: NEVER, total: NEVER, hasKeepAlive: true }
 /** The original request plus ten redirects. */

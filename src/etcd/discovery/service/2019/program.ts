@@ -83,7 +83,7 @@ const WATCH_TIMEOUTS: Timeouts = { dial: NEVER, header: NEVER, total: minutes(1)
  * exists".
  *
  * Departure: tokens are stored through the v2 API of an etcd 3.4. The real service keeps the same
- * tree in the v3 store.
+ * tree in the v3 store. See `discovery-service-store` in docs/fidelity.md.
  *
  * Source: discoveryserver of 2019, http/http.go; handlers/token.go, new.go, health.go, home.go.
  */
@@ -326,7 +326,10 @@ function handleEnd(state: DiscoveryService2019, exchange: ExchangeId, system: Sy
   }
 }
 
-/** Departure: the real service retries the backing etcd for a while before it returns an error. */
+/**
+ * Departure: the real service retries the backing etcd for a while before it returns an error.
+ * See `discovery-service-retries` in docs/fidelity.md.
+ */
 function handleFailure(
   state: DiscoveryService2019,
   exchange: ExchangeId,

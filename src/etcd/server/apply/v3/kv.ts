@@ -108,7 +108,7 @@ const MAX_CACHED_HASHES = 10
 /**
  * Compacts the key history in a single step.
  * Departure: upstream deletes 1000 revisions every 10 ms in the background. They are already
- * unreadable during that time.
+ * unreadable during that time. See `background-work-of-store` in docs/fidelity.md.
  */
 export const compactionApplier: Applier<'compaction'> = (replica, { revision }, system) => {
   const { backend, rules } = replica
