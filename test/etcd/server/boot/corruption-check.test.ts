@@ -46,7 +46,10 @@ test.each([
 })
 
 test('answers a request on the peer port only after the check', () => {
-  const records = restartWithCheck([PAUSE, { at: '10s', curl: { url: 'http://m1:2380/version' } }])
+  const records = restartWithCheck([
+    PAUSE,
+    { at: '10s', curl: { url: 'http://10.10.10.1:2380/version' } },
+  ])
 
   const response = records.find(({ event }) => event.kind === 'client.responded')
   expect(response?.t).toBeGreaterThan(seconds(12))
