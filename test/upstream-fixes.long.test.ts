@@ -218,7 +218,11 @@ describe('discarding every empty WAL locks out a member that etcd would restart'
 describe('on a release without its bug, a scenario violates no invariant', () => {
   const rows = readFileSync('docs/reference/known-bugs.md', 'utf8').split('\n')
   /** These bugs need a protocol of discovery that the other releases lack. */
-  const withoutCounterpart = ['discovery-watch-compacted', 'proxy-cannot-restart']
+  const withoutCounterpart = [
+    'discovery-watch-compacted',
+    'discovery-watch-without-leader',
+    'proxy-cannot-restart',
+  ]
 
   /** Returns the releases that the reference does not list for a bug. */
   function listCorrectReleases(bug: string): readonly EtcdVersion[] {

@@ -769,9 +769,9 @@ etcdctl:
     direction: safer
     when: "`--user`"
     etcd: >-
-      May log in once for each endpoint. 3.4 omits the credentials when it lists the members for `--cluster`, which a later
-      server refuses, and logs in again when a watch is cancelled for its token
-    simulator: Logs in once, and uses the token for every call
+      Sends a stream to the endpoint after that of its login, where a lagging member can refuse the token. Also logs in before
+      a stream of keep-alives. 3.4 omits the credentials when it lists the members for `--cluster`, which a later server refuses
+    simulator: Sends a stream to the member of its login, keeps its token for keep-alives, and always sends the credentials
     evidence: source
   connected-endpoints:
     direction: safer
@@ -789,7 +789,13 @@ etcdctl:
     direction: safer
     when: Several endpoints of etcdctl or of v3 discovery are down
     etcd: Each endpoint has its own backoff
-    simulator: One backoff covers all endpoints, so a reconnection can come seconds earlier or later
+    simulator: One backoff covers all endpoints, so a reconnection can come seconds earlier or later. The longest pause, 120 s, has no jitter
+    evidence: source
+  signal-under-lock:
+    direction: stricter
+    when: "`etcdctl lock NAME COMMAND` gets a signal, and its command does not"
+    etcd: Holds the lock until the command has ended
+    simulator: Ends the command, releases the lock and exits with 0
     evidence: source
   keep-alive-poll:
     direction: safer

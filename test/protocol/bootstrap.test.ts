@@ -217,6 +217,27 @@ describe('a consistent service gives one cluster, however it fails', NO_TIMEOUT,
     })
   })
 
+  test('but on v3, a member waits for as long as the host of its watch is cut off', async () => {
+    const scenarios = clusters('v3', { min: 1, max: 1, discovery: { size: 2, members: 3 } })
+
+    await forAll(scenarios.map(fromPowerOn), async (world) => {
+      // m1 can reach only one host, so that is where it watches.
+      await world.apply({ partition: [['m1'], ['discovery', 'discovery-2']] })
+      await world.eventually({ event: { kind: 'discovery.waiting', machine: 'm1' } })
+      await world.advance('1s')
+      await world.apply({ heal: true })
+      await world.apply({ partition: [['discovery', 'discovery-2'], ['discovery-3']] })
+      await world.apply({ boot: 'm2' })
+
+      await world.eventually({ registry: ['m1', 'm2'] })
+      await world.advance('30s')
+      await world.assert({ diagnosis: 'incomplete-cluster', on: 'm1' })
+
+      await world.apply({ heal: true })
+      await world.eventually({ healthy: true }, { within: '3m' })
+    })
+  })
+
   test('but a service that loses its data gives two', async () => {
     const cluster = { size: 1, spares: 1, bootstrap: 'discovery' } as const
 

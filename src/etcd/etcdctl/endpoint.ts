@@ -139,7 +139,7 @@ const CLUSTER_FLAG = { cluster: 'switch' } as const
 /**
  * Source: etcd v3.4.23, etcdctl/ctlv3/command/ep_command.go.
  *
- * Departure: endpoints are contacted sequentially.
+ * Departure: endpoints are contacted sequentially. See `endpoint-health-in-turn` in docs/fidelity.md.
  */
 const ENDPOINT_COMMANDS = {
   'endpoint health': {

@@ -5,7 +5,7 @@ import { hashToHexId } from '../../base/hash.ts'
  * positive.
  *
  * Departure: real etcdctl lets the server choose the ID. Deriving it lets a scenario refer to a
- * lease before it is granted.
+ * lease before it is granted. See `derived-lease-id` in docs/fidelity.md.
  */
 export const deriveLeaseId = (name: string): string => `4${hashToHexId(name).slice(0, 15)}`
 

@@ -40,7 +40,10 @@ function readSnapshot(file: string, call: 'open' | 'stat', system: ToolSystem): 
   return { snapshot, hasChecksum: false }
 }
 
-/** Departure: the default command timeout applies; real etcdctl waits indefinitely. */
+/**
+ * Departure: the default command timeout applies; real etcdctl waits indefinitely.
+ * See `snapshot-save-timeout` in docs/fidelity.md.
+ */
 function save({ args: [file, ...more], endpoints, etcdVersion }: Invocation): Task {
   if (file === undefined || more.length > 0) {
     const name = etcdctlProfileOf({ etcdVersion }).hasDetailedOutput ? ' <filename>' : ''

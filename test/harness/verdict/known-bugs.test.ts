@@ -341,6 +341,19 @@ describe('another cause with the same symptom is not excused', () => {
       ],
     ],
     [
+      'discovery-watch-without-leader',
+      'too few machines have registered',
+      [
+        ['12s]', 'never]'],
+        [/^narration:\n( .*\n)*takeaway.*\n/m, ''],
+      ],
+    ],
+    [
+      'discovery-watch-without-leader',
+      'the member is frozen as well',
+      [addStep('{ at: 9s, pause: m1 }')],
+    ],
+    [
       'registered-but-never-started',
       'a member that has run loses its disk',
       [withSteps('{ at: 15s, crash: { machine: m1, disk: wiped }, duration: 1s }')],

@@ -146,7 +146,7 @@ function handleResult(
   if (result.kind === 'failed') return backOff(client, result.error, context)
   if (result.kind === 'canceled') {
     // Departure: the member stays idle. etcd repeats the watch without reading the registry again,
-    // so each attempt is canceled too.
+    // so each attempt is canceled too. See `canceled-discovery-watch` in docs/fidelity.md.
     const fields = { ...eventFieldsOf(client), ...result }
     emitEvent(context.system, { ...fields, kind: 'discovery.watch-canceled' })
     return undefined

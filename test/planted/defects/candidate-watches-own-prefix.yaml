@@ -1,0 +1,8 @@
+title: A second candidate waits for the first
+etcd-version: "3.6"
+cluster: 3
+steps:
+  - { at: 6s, etcdctl: lock job, as: first }
+  - { at: 7s, etcdctl: lock job, as: second, allow-failure: true }
+  - { at: 10s, disconnect: first }
+duration: 75s
