@@ -7,7 +7,7 @@
 
 import { type SimTime, seconds } from '../../base/time.ts'
 import { MAX_RACING_ENDPOINTS } from '../../etcd/etcdctl/process-io.ts'
-import { compare, describeTtlDrift, differs, type Row } from './compare.ts'
+import { compare, describeDrift, differs, type Row } from './compare.ts'
 import { isUnlisted, nameDepartures } from './departures.ts'
 import { createPlan, type Plan } from './plan.ts'
 import type { RealRun } from './replay.ts'
@@ -121,7 +121,7 @@ export function explainRun(plan: Plan, run: RealRun): readonly Row[] {
     : closest
   const first = best.rows.find(isUnlisted)
   return best.rows.map((row) => {
-    const drift = isUnlisted(row) ? describeTtlDrift(row, plan, run) : undefined
+    const drift = isUnlisted(row) ? describeDrift(row, plan, run) : undefined
     if (drift !== undefined) return { ...row, caveat: row.caveat ?? drift }
     if (row === first && row.caveat === undefined && dependsOnEndpoint(plan, run, best, row))
       return { ...row, caveat: 'the outcome depends on which endpoint etcdctl chooses' }

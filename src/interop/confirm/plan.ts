@@ -37,6 +37,7 @@ import { isEtcd } from '../../world/processes/is-etcd.ts'
 import type { Process } from '../../world/processes/processes.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
 import { formMajority, raftVoters } from '../../world/voters.ts'
+import { type Countdown, Countdowns, type Outage } from './drift.ts'
 import { findActionLimit, findScenarioLimit } from './limits.ts'
 import { toNetworkRules } from './network-rules.ts'
 import {
@@ -47,10 +48,9 @@ import {
   simulateProbes,
 } from './probes.ts'
 import { type DiskOperation, movesWal, SlowDiskPlanner } from './slow-disk-plan.ts'
-import { type Countdown, Countdowns } from './ttl-drift.ts'
 
 /** Events that are closer together than this can happen in either order on a real host. */
-const RESOLUTION_US = ms(100)
+export const RESOLUTION_US = ms(100)
 /** Simulated and real elections can end this far apart. */
 const ELECTION_SPREAD_US = seconds(1)
 /** The assertions about responses and exits, all of which are compared. */
@@ -83,6 +83,8 @@ export interface PlannedRequest extends Lifetime {
   readonly isByOperator: boolean
   /** The simulated outcome at the end of the run. */
   outcome: RequestOutcome
+  /** For a command that keeps running, when it printed each line. */
+  readonly lineTimes: SimTime[]
   /** Why the outcome depends on finer timing than a real run keeps, if it does. */
   race?: string | undefined
 }
@@ -145,7 +147,9 @@ export type Operation =
       readonly to: string
     }
   // The `await` operations block until the real run has caught up with the simulated one.
-  | { readonly kind: 'await-ready' | 'await-output' | 'await-end'; readonly subject: Subject }
+  | { readonly kind: 'await-ready' | 'await-end'; readonly subject: Subject }
+  /** `line` counts from 1. */
+  | { readonly kind: 'await-output'; readonly subject: PlannedRequest; readonly line: number }
   | ({ readonly kind: 'await-leader' } & Leadership)
   | { readonly kind: 'await-time' }
 
@@ -162,6 +166,7 @@ export interface Plan {
   /** In the order in which they ended in the simulated run. Those that did not end come last. */
   readonly subjects: readonly Subject[]
   readonly countdowns: readonly Countdown[]
+  readonly outages: readonly Outage[]
 }
 
 /** Why a scenario cannot run on real etcd. */
@@ -256,6 +261,9 @@ class Planner {
   private leaderDueAt = NEVER
   private readonly disks = new SlowDiskPlanner()
   private readonly countdowns = new Countdowns()
+  /** By the number of the fault. */
+  private readonly faultOutages = new Map<number, Outage>()
+  private readonly downtimes: Outage[] = []
 
   constructor(simulation: Simulation) {
     this.simulation = this.observe(simulation)
@@ -319,6 +327,7 @@ class Planner {
       operations,
       subjects,
       countdowns: this.countdowns.all,
+      outages: [...this.faultOutages.values(), ...this.downtimes],
     }
   }
 
@@ -358,9 +367,22 @@ class Planner {
       this.pending.splice(position, 0, { kind: 'network', rules })
     this.operations.push(...this.pending.map((operation) => ({ ...operation, at })))
     this.countdowns.sample(this.simulation)
+    this.sampleFaults()
     this.lastRules = rules.join()
     this.pending = []
     this.mayHaveChangedFaults = false
+  }
+
+  private sampleFaults(): void {
+    const { activeFaults, now } = this.simulation.world
+    for (const { number, since, action } of activeFaults) {
+      const label = `"${formatAction(action)}"`
+      this.faultOutages.set(number, { label, from: since, until: NEVER })
+    }
+    for (const [number, outage] of this.faultOutages) {
+      if (!activeFaults.some((fault) => fault.number === number))
+        outage.until = Math.min(outage.until, now)
+    }
   }
 
   private listProbeTargets(): readonly ProbeTarget[] {
@@ -481,6 +503,9 @@ class Planner {
       .filter((one) => one.kind === 'process')
       .filter((one) => one.host === host)
     const followsMemberChange = earlier.at(-1)?.exit === 'SIGKILL' && this.memberChanges.has(host)
+    const from = earlier.at(-1)?.endedAt
+    if (from !== undefined)
+      this.downtimes.push({ label: `the downtime of ${machine}`, from, until: this.simulation.now })
     const lifetime = { key: `etcd ${earlier.length} on ${machine}`, startedAt: this.simulation.now }
     this.begin(id, { kind: 'process', label, log: '', followsMemberChange, ...start, ...lifetime })
   }
@@ -512,11 +537,7 @@ class Planner {
     const outcome = updateOutcomes(this.outcomes, record)
     const request = outcome && this.running.get(outcome.action.id)
     if (outcome !== undefined && request?.kind === 'request') {
-      // A real watch can miss an event that comes just as it starts.
-      const isAwaited =
-        getLifetime(outcome.action) !== 'listening' || t - outcome.sentAt >= RESOLUTION_US
-      if (isAwaited && outcome.firstOutputAt === t && request.outcome.firstOutputAt === null)
-        this.pending.push({ kind: 'await-output', subject: request })
+      if (event.kind === 'etcdctl.output') this.onOutput(request, event.text)
       request.outcome = outcome
       if (outcome.endedAt !== null) this.end(outcome.action.id, 0)
     }
@@ -584,6 +605,21 @@ class Planner {
           this.pending.push({ kind: 'start', subject })
         }
     }
+  }
+
+  /** Awaits each event of a listening command, and the first output of a holding one. */
+  private onOutput(subject: PlannedRequest, text: string): void {
+    const { action, lineTimes, outcome } = subject
+    const { now } = this.simulation
+    const lifetime = getLifetime(action)
+    // A finite command is measured at its end.
+    if (lifetime === 'finite') return
+    const line = lineTimes.length + 1
+    for (const _ of text.matchAll(/\n/g)) lineTimes.push(now)
+    // Renewals follow the client's own timer. A real watch can miss an event that comes just as it starts.
+    const isAwaited = lifetime === 'holding' ? line === 1 : now - outcome.sentAt >= RESOLUTION_US
+    if (isAwaited && line <= lineTimes.length)
+      this.pending.push({ kind: 'await-output', subject, line })
   }
 
   private onListening(machine: string, clientUrl: string): void {
@@ -733,6 +769,7 @@ class Planner {
       label,
       isByOperator: isByOperator(action),
       outcome,
+      lineTimes: [],
     }
   }
 

@@ -102,10 +102,12 @@ export class SandboxProcess {
     this.wrapper = wrapper
     // A process may exit without reading its input.
     wrapper.stdin?.on('error', () => {}).end(input)
-    wrapper.stdout?.setEncoding('utf8').on('data', (text: string) => {
-      this.output = (this.output + text).slice(-MAX_OUTPUT_LENGTH)
-      onOutput(text)
-    })
+    for (const stream of [wrapper.stdout, wrapper.stderr]) {
+      stream?.setEncoding('utf8').on('data', (text: string) => {
+        this.output = (this.output + text).slice(-MAX_OUTPUT_LENGTH)
+        onOutput(text)
+      })
+    }
     this.pid = new Promise((resolve) => {
       wrapper.stdio[3]
         ?.once('data', (line) => resolve(Number(line)))
@@ -173,6 +175,11 @@ export interface Command {
   /** If true, the process exists at once, but the program begins only at `release`. */
   readonly isHeld?: boolean
   readonly onOutput?: (text: string) => void
+  /**
+   * Receives standard output alone. That takes a second pipe, so the two streams may be out of order
+   * in `output` if the program writes to both at once.
+   */
+  readonly onStandardOutput?: ((text: string) => void) | undefined
 }
 
 export interface SandboxOptions {
@@ -228,14 +235,15 @@ export class Sandbox {
 
   start(
     host: number,
-    { program, args, env, input = '', isHeld, onOutput }: Command,
+    { program, args, env, input = '', isHeld, onOutput, onStandardOutput }: Command,
   ): SandboxProcess {
     const variables = [...(env ?? [])].filter(([name]) => PASSED_VARIABLES.test(name))
     const hold = isHeld ? 'read -r _ <&3 || exit;' : ''
     // In a nested user namespace that maps no user, a program starts without capabilities. It must
     // not inherit descriptor 4, which leads out of its root.
     const enter = 'cd -P /proc/self/fd/4 && exec unshare --user --root=root --wd=/ -- "$@"'
-    const script = `${REPORT_PID}; ${hold} ${enter} 2>&1 3>&- 4<&-`
+    const isMerged = onStandardOutput === undefined
+    const script = `${REPORT_PID}; ${hold} ${enter} ${isMerged ? '2>&1' : ''} 3>&- 4<&-`
     const network = `--net=/proc/${this.init.pid}/root${TEMP_DIR}/${host}.net`
     const pids = `--pid=/proc/${this.init.pid}/ns/pid_for_children`
     const command = ['sh', '-c', script, 'sh', `/bin/${program}`, ...args]
@@ -253,10 +261,11 @@ export class Sandbox {
       ],
       {
         env: { ...Object.fromEntries(variables), PATH, GODEBUG: 'netdns=go' },
-        stdio: ['pipe', 'pipe', 'ignore', 'pipe', this.directoryOf(host).fd],
+        stdio: ['pipe', 'pipe', isMerged ? 'ignore' : 'pipe', 'pipe', this.directoryOf(host).fd],
       },
     )
     const started = new SandboxProcess(wrapper, input, onOutput ?? (() => {}))
+    if (!isMerged) wrapper.stdout?.on('data', onStandardOutput)
     this.processes.push(started)
     return started
   }

@@ -113,7 +113,7 @@ export class Bridge {
     this.clients = new Clients(listClientHosts(scenario), () =>
       this.router
         .routes(this.session.run)
-        .flatMap(({ to }) => (to.host === DISCOVERY_HOST ? [] : to.host)),
+        .flatMap(({ to, isStarting }) => (isStarting || to.host === DISCOVERY_HOST ? [] : to.host)),
     )
     this.session = new Session(scenario, {
       from,
@@ -128,7 +128,11 @@ export class Bridge {
         }
       },
     })
-    this.listeners = new Listeners({ createHandler: (route) => this.createHandler(route), onError })
+    this.listeners = new Listeners({
+      createHandler: (route) => this.createHandler(route),
+      onWaiting: (route) => this.runUntilReady(route),
+      onError,
+    })
     this.ticker = new Ticker(this.session, () => {
       if (performance.now() - this.lastSyncMs >= SYNC_INTERVAL_MS) void this.syncListeners()
     })
@@ -311,6 +315,22 @@ export class Bridge {
     session.runGuarded(() => run.runUntil(() => !session.isOpen(request.id), { by }))
     if (session.hasOpenRequests) this.advanceBy(PROPAGATION_US)
     void this.syncListeners()
+  }
+
+  /**
+   * At manual speed, advances virtual time until the member that a connection waits for is ready. If
+   * that takes longer than a request may, no time passes: the client may be using another member.
+   */
+  private runUntilReady({ to }: Route): void {
+    if (this.speed.kind !== 'manual') return
+    const { run } = this.session
+    const ahead = run.fork()
+    const isReady = () =>
+      ahead.world
+        .openPorts()
+        .some(({ host, port, isStarting }) => host === to.host && port === to.port && !isStarting)
+    this.session.runGuarded(() => ahead.runUntil(isReady, { by: run.now + MAX_REQUEST_US }))
+    if (isReady()) this.advanceBy(ahead.now - run.now)
   }
 
   private advanceBy(us: number): void {

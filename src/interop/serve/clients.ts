@@ -49,7 +49,7 @@ export class Clients {
   private readonly leaseOwners = new Map<string, string>()
   private readonly listServers: () => readonly string[]
 
-  /** @param listServers Returns the machines that accept connections. */
+  /** @param listServers Returns the machines that complete handshakes. */
   constructor(hosts: readonly string[], listServers: () => readonly string[]) {
     this.hosts = hosts
     this.listServers = listServers

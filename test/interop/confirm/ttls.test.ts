@@ -4,12 +4,12 @@ import { describe, expect, test } from 'vitest'
 import { readOutput } from '../../../src/analysis/requests/outcome.ts'
 import { seconds } from '../../../src/base/time.ts'
 import { type ScenarioInput, type Step, scenario } from '../../../src/index.ts'
-import { compare, describeTtlDrift, differs } from '../../../src/interop/confirm/compare.ts'
+import { compare, describeDrift, differs } from '../../../src/interop/confirm/compare.ts'
 import { conclude } from '../../../src/interop/confirm/confirm.ts'
+import type { Intervention } from '../../../src/interop/confirm/drift.ts'
 import { explainRun } from '../../../src/interop/confirm/other-seeds.ts'
 import { createPlan, type Plan } from '../../../src/interop/confirm/plan.ts'
 import type { RealRun } from '../../../src/interop/confirm/replay.ts'
-import type { Intervention } from '../../../src/interop/confirm/ttl-drift.ts'
 import { longTest } from '../../support/long-suite.ts'
 
 type TimedStep = Step & { readonly at: string }
@@ -159,7 +159,7 @@ describe('a difference is blamed on confirm itself', () => {
 
     const rows = compare(plan, run).filter(differs)
 
-    expect(rows.map((row) => describeTtlDrift(row, plan, run) !== undefined)).toEqual([isBlamed])
+    expect(rows.map((row) => describeDrift(row, plan, run) !== undefined)).toEqual([isBlamed])
   })
 
   longTest('and the answer is then inconclusive', () => {

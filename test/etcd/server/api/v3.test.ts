@@ -39,6 +39,25 @@ test('multiplexes watchers on one stream, including one created later', () => {
   ])
 })
 
+test('keeps the messages of a stream that waits for the member to be ready', () => {
+  const run = startMembers(3)
+  run.applyAction({ kind: 'partition', groups: [['m3'], ['m1', 'm2']], id: 'away' })
+  run.applyAction({ kind: 'kill', machine: 'm3', program: 'etcd', signal: 'SIGKILL' })
+  run.runUntil(run.now + seconds(1))
+  for (const start of run.scenario.steps[2]?.actions ?? []) run.applyAction(start)
+  run.runUntil(run.now + seconds(3))
+  const watch = startCall(run, 'm3', WATCH, { createRequest: { key: 'a' } })
+  run.runUntil(run.now + ms(20))
+  run.applyAction(v3Send({ id: watch.id, method: WATCH }, { createRequest: { key: 'b' } }))
+  run.runUntil(run.now + ms(20))
+  expect(watch.received().messages).toEqual([])
+
+  run.applyAction({ kind: 'heal', id: 'away' })
+  run.runUntil(run.now + seconds(10))
+
+  expect(watch.received().messages.map(({ watchId }) => watchId)).toEqual(['0', '1'])
+})
+
 longTest(
   'restores keys and leases from a snapshot on a lagging follower, and resumes its watcher',
   () => {

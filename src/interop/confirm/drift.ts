@@ -1,9 +1,10 @@
-// Recognizes differences in TTLs that `confirm` itself has caused.
+// Recognizes differences that `confirm` itself has caused.
 //
-// The replay delays its steps while it waits for real etcd, but real TTLs keep running. It also moves
-// the leadership, which restarts every lease. Either one shifts a real deadline against the steps.
+// The replay delays its steps while it waits for real etcd, but real time keeps running: a TTL ends
+// earlier against the steps, and a fault lasts longer. The replay also moves the leadership, which
+// restarts every lease.
 
-import { type Micros, NEVER, type SimTime } from '../../base/time.ts'
+import { type Micros, NEVER, type SimTime, seconds } from '../../base/time.ts'
 import { listActiveMembers } from '../../harness/engine/run-view.ts'
 import type { Simulation } from '../../harness/engine/simulation.ts'
 import { monotonicAt, wallClockAt } from '../../sim/kernel/clock.ts'
@@ -18,6 +19,17 @@ export interface Countdown {
   /** For a lease, the time that a new leader gives it. */
   readonly restartUs: Micros | undefined
 }
+
+/** A fault of the simulated run, or the time between two etcd processes of a machine. */
+export interface Outage {
+  readonly label: string
+  readonly from: SimTime
+  /** `NEVER` if it lasts to the end. */
+  until: SimTime
+}
+
+/** An outage that lasts this much longer can span another election timeout or retry. */
+const MIN_STRETCH_US = seconds(1)
 
 /** Something that the replay has done, and the simulated run has not. */
 export type Intervention = { readonly at: SimTime } & (
@@ -79,4 +91,20 @@ export function listDeadlines(
     }
     return at < Math.max(until, real) ? { simulated: deadline, real } : []
   })
+}
+
+/** Returns the first outage that has ended by a time, and that the replay has made notably longer. */
+export function findStretchedOutage(
+  outages: readonly Outage[],
+  interventions: readonly Intervention[],
+  at: SimTime,
+): (Outage & { readonly stretchUs: Micros }) | undefined {
+  const delays = interventions.filter((one) => one.kind === 'delay')
+  return outages
+    .filter(({ until }) => until <= at)
+    .map((outage) => {
+      const during = delays.filter((one) => outage.from < one.at && one.at <= outage.until)
+      return { ...outage, stretchUs: during.reduce((sum, { lengthUs }) => sum + lengthUs, 0) }
+    })
+    .find(({ stretchUs }) => stretchUs >= MIN_STRETCH_US)
 }
