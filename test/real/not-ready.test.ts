@@ -2,7 +2,8 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { type Step, serve } from '../../src/node.ts'
+import type { Step } from '../../src/index.ts'
+import { serve } from '../../src/node.ts'
 import { Child, run } from './child.ts'
 
 const NOT_READY: Step[] = [{ isolate: 'm3' }, { crash: 'm3', duration: '1s' }]

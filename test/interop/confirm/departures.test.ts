@@ -33,6 +33,7 @@ const planOf = (...subjects: Subject[]): Plan => ({
   names: new Map([['m1', 1]]),
   operations: [],
   countdowns: [],
+  outages: [],
   subjects,
   scenario: BASE,
 })
