@@ -74,6 +74,21 @@ test.for<[string, TimedStep[], number, string[]]>([
   expect(rows.map(({ label }) => label)).toEqual(labels.map((one) => expect.stringContaining(one)))
 })
 
+test.for([
+  [true, 1],
+  [false, 0],
+] as const)(
+  'a variant without a line explains only its absence (printed: %s)',
+  ([hasHappened, count]) => {
+    const plan = planSteps(LOCK)
+    const variant = { ...plan, subjects: plan.subjects.map((one) => ({ ...one, lineTimes: [] })) }
+    const run = delayOutput(plan, 5)
+    const measurements = run.measurements.map((one) => ({ ...one, hasHappened }))
+
+    expect(compare(plan, { ...run, measurements }, variant).filter(differs)).toHaveLength(count)
+  },
+)
+
 describe('a late output is blamed on confirm itself', () => {
   const partition: TimedStep = { at: '4s', partition: [['m1'], ['operator']], duration: '6s' }
   const pause: TimedStep = { at: '4s', pause: 'm1', duration: '6s' }
