@@ -80,7 +80,7 @@ longTest('a lock that outlasts its auth token logs in again to release it', () =
 longTest.each([1, 2, 3, 4])(
   'a put with a TTL uses one endpoint for both calls: seed %i',
   (seed) => {
-    const steps = [{ at: '6s', put: { key: 'a', value: '1', ttl: '9s' } }]
+    const steps = [{ at: '6s', put: { key: 'a', value: '1', ttl: 9 } }]
     const { trace } = runScenario(
       scenario({ cluster: 3, steps, duration: '7s' } as ScenarioInput),
       {

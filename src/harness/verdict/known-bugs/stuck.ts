@@ -6,6 +6,7 @@ import { REMOVED_TERM } from '../../../base/term.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
 import { routeOf } from '../../../etcd/api/route.ts'
+import type { TokenView } from '../../../etcd/discovery/service/token-view.ts'
 import { v3MembersPrefix } from '../../../etcd/discovery/v3/registry.ts'
 import { REAL_GORAFT_RULES } from '../../../etcd/goraft/bug-hooks.ts'
 import { INVALID_AUTH_OPTIONS } from '../../../etcd/server/boot/config-errors.ts'
@@ -19,6 +20,7 @@ import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { RunningMember } from '../../../world/view.ts'
 import { formMajority, raftVoters } from '../../../world/voters.ts'
 import { findDisturbance, SLACK_US } from '../../engine/disturbances.ts'
+import { readV3DiscoveryToken } from '../../engine/registry-view.ts'
 import {
   listActiveMembers,
   listForcedStarts,
@@ -161,8 +163,7 @@ function findMembersWithCompactedWatch(run: RunView): readonly Victim[] {
     const canceled = recordsOf(run, 'discovery.watch-canceled', machine).findLast(between(startSeq))
     if (canceled === undefined || !followsKnownRegistrations(run, canceled)) return []
     const { token, revision, compactRevision } = canceled.event
-    const { size, entries = [] } = run.registry(token) ?? {}
-    if (!size || entries.length < Number(size) || compactRevision <= revision) return []
+    if (!isComplete(run.registry(token)) || compactRevision <= revision) return []
     const compaction = recordsOf(run, 'journal.line').find(
       (line) =>
         isDiscoveryHost(line.machine) && Number(COMPACTED.exec(line.event.text)?.[1]) > revision,
@@ -178,6 +179,9 @@ function findMembersWithCompactedWatch(run: RunView): readonly Victim[] {
     return { machine, cause: { ...toCause(compaction), text } }
   })
 }
+
+const isComplete = (token: TokenView | undefined): boolean =>
+  Boolean(token?.size) && (token?.entries.length ?? 0) >= Number(token?.size)
 
 const COMPACTED = /"finished scheduled compaction","compact-revision":(\d+)/
 
@@ -203,20 +207,16 @@ function followsKnownRegistrations(
  */
 function findMembersWatchingIsolatedHost(run: RunView): readonly Victim[] {
   const { connectivity, network, activeFaults } = run.world
-  const leader = clusterStatus(
-    run.members().filter(({ machine }) => isDiscoveryHost(machine)),
-  ).leader
+  const service = run.world.serviceMembers()
+  const { leader } = clusterStatus(service)
   return [...network.exchanges.all()].flatMap(({ request, connection, target: host }) => {
     const machine = network.hosts[connection.clientHost]?.name ?? ''
-    if (request.purpose !== 'v3-watch' || leader === undefined) return []
-    if (!connection.serverOpen || !connectivity.canHear(machine, host)) return []
-    if (run.members().find((member) => member.machine === host)?.view.leader !== '') return []
-    const token = recordsOf(run, 'discovery.waiting', machine).at(-1)?.event.token ?? null
-    const { size, entries = [] } = run.registry(token) ?? {}
-    const known = recordsOf(run, 'kv.changed', host)
-      .map(({ event }) => event.key)
-      .filter((key) => key.startsWith(v3MembersPrefix(token ?? '')))
-    if (!size || entries.length < Number(size) || new Set(known).size >= Number(size)) return []
+    const storage = service.find((member) => member.machine === host)?.view
+    if (request.purpose !== 'v3-watch' || leader === undefined || storage?.leader !== '') return []
+    if (!connectivity.canHear(machine, host)) return []
+    const token = recordsOf(run, 'discovery.waiting', machine).at(-1)?.event.token ?? ''
+    if (!isComplete(run.registry(token)) || isComplete(readV3DiscoveryToken(storage, token)))
+      return []
     const fault = activeFaults.find(({ action }) => disturbs(action, host, leader.machine))
     return fault ? { machine, cause: { at: fault.since, text: formatAction(fault.action) } } : []
   })
