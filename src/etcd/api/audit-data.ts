@@ -3,7 +3,12 @@
 
 import { formatLeaseId } from '../../base/text/hex-id.ts'
 
-export const AUDIT_KEYS = { v3: 'k/audit', v2: '/k/audit', v2WithTtl: '/k/audit-ttl' } as const
+/** The v2 keys have no directory, because a key of the user could have its name. */
+export const AUDIT_KEYS = {
+  v3: 'k/audit',
+  v2: '/etcdsim-audit',
+  v2WithTtl: '/etcdsim-audit-ttl',
+} as const
 
 /** The decimal ID of the audit's lease. Its bytes spell `audit`. */
 export const AUDIT_LEASE = BigInt('0x6175646974').toString()

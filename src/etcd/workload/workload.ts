@@ -321,7 +321,9 @@ function react(
   if (call.api === 'v2') {
     learnFromKeysResponse(context, call, body)
     const isRefused = acceptsRefusal && status === 401
-    return { isOk: isRefused || (status !== null && status < 300), next: [] }
+    // The audit reads the clients' directory, which need not exist.
+    const isEmpty = isAudit && call.method === 'GET' && status === 404
+    return { isOk: isRefused || isEmpty || (status !== null && status < 300), next: [] }
   }
   const { messages, failure } = parseV3Response(call.method, grpc)
   const last = messages.at(-1)

@@ -23,6 +23,8 @@ export const isSameMemberState = (a: MemberView, b: MemberView): boolean =>
   a.isBlocked === b.isBlocked &&
   a.awaitsWal === b.awaitsWal &&
   a.isPublishing === b.isPublishing &&
+  a.isTransferring === b.isTransferring &&
+  a.shutdown === b.shutdown &&
   a.leader === b.leader &&
   a.role === b.role &&
   a.term === b.term &&

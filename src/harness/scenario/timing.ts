@@ -67,8 +67,8 @@ const STATE_KINDS = [
 /** An assertion about the current state of the world. */
 export type StateAssertion = Extract<Assertion, { kind: (typeof STATE_KINDS)[number] }>
 
-export const isStateAssertion = ({ kind }: Assertion): boolean =>
-  STATE_KINDS.some((one) => one === kind)
+export const isStateAssertion = (assertion: Assertion): assertion is StateAssertion =>
+  STATE_KINDS.some((one) => one === assertion.kind)
 
 /** An assertion about the events in an expectation's window, as opposed to the current state. */
 export type HistoryAssertion = Extract<

@@ -228,7 +228,7 @@ const ROLE_PREFERENCE: readonly MemberRole[] = ['leader', 'follower', 'candidate
  * Returns the member that assertions about a machine refer to. Prefers the leader, then a follower,
  * then the oldest.
  */
-function memberOn(view: RunView, machine: string | null): MemberView | undefined {
+export function memberOn(view: RunView, machine: string | null): MemberView | undefined {
   const own = activeMembers(view).filter((running) => running.machine === machine)
   for (const role of ROLE_PREFERENCE) {
     const serving = own.find(({ view: member }) => member.role === role)

@@ -1,0 +1,124 @@
+// The three conditions under which `world.eventually` accepts assertions that hold.
+//
+// A step takes time to show. A follower applies a write after the leader has answered, and an isolated
+// leader steps down only after a timeout. Until then, their state is the one from before the step. A wait
+// therefore goes on until the members have caught up, the leader works, and the test's own changes of
+// members have finished. Each condition is read from the present state.
+
+import { isWorkingLeader } from '../../analysis/health/health-problems.ts'
+import { formatAction } from '../../analysis/render/format-action.ts'
+import type { RunningMember } from '../../world/view.ts'
+import { formMajority, raftVoters } from '../../world/voters.ts'
+import type { Assertion } from '../scenario/scenario.ts'
+import { isStateAssertion } from '../scenario/timing.ts'
+import { bindMachines } from './assertions/bind-machines.ts'
+import type { Evaluation } from './assertions/evaluate.ts'
+import { leaderOf, memberOn } from './assertions/state.ts'
+import { listActiveMembers, type RunView } from './run-view.ts'
+
+/**
+ * By cluster ID: the last index of the longest log that a running member had at the call. The commit
+ * index would not do, because a leader that crashes takes it along.
+ */
+export type LogEnds = ReadonlyMap<string | null, number>
+
+export function findLogEnds(run: RunView): LogEnds {
+  const ends = new Map<string | null, number>()
+  for (const { view } of run.members())
+    ends.set(view.clusterId, Math.max(view.lastIndex, ends.get(view.clusterId) ?? 0))
+  return ends
+}
+
+/** Returns a clause that names the condition which is not met, or undefined if the assertions count. */
+export function findUnmetCondition(
+  assertions: readonly Assertion[],
+  logEnds: LogEnds,
+  { view: run, aliases }: Evaluation,
+): string | undefined {
+  const bound = assertions
+    .filter(isStateAssertion)
+    .flatMap((one) => bindMachines(one, aliases, run))
+  const check = (assertion: Assertion): string | undefined => {
+    switch (assertion.kind) {
+      case 'store':
+      case 'members':
+        return checkCatchUp(run, assertion.on ?? leaderOf(run), logEnds)
+      case 'leader':
+        return checkLeader(run, leaderOf(run))
+      case 'leaders':
+        return assertion.machines.length === 1 ? checkLeader(run, assertion.machines[0]) : undefined
+      case 'followers':
+        return assertion.machines.map((machine) => checkFollower(run, machine)).find(Boolean)
+      case 'healthy':
+        return assertion.expected ? checkChanges(run, bound) : undefined
+      default:
+        return undefined
+    }
+  }
+  return bound.map(check).find(Boolean)
+}
+
+function findMember(run: RunView, machine: string | null | undefined): RunningMember | undefined {
+  const view = machine ? memberOn(run, machine) : undefined
+  return machine && view ? { machine, program: 'etcd', view } : undefined
+}
+
+const works = (run: RunView, leader: RunningMember): boolean =>
+  isWorkingLeader(leader, listActiveMembers(run), run.world)
+
+/** Returns the working leader of a member's cluster. In a split brain, it is the one that the member follows. */
+function findWorkingLeader(run: RunView, { view }: RunningMember): RunningMember | undefined {
+  const leaders = listActiveMembers(run).filter(
+    (one) => one.view.clusterId === (view.clusterId ?? one.view.clusterId) && works(run, one),
+  )
+  return leaders.find((one) => one.view.name === view.leader) ?? leaders[0]
+}
+
+function hearsMajority(run: RunView, { machine, view }: RunningMember): boolean {
+  const { connectivity, membership } = run.world
+  const heard = listActiveMembers(run).filter((one) => connectivity.canHear(machine, one.machine))
+  return formMajority(heard, raftVoters(view, membership))
+}
+
+function checkCatchUp(run: RunView, machine: string | null, ends: LogEnds): string | undefined {
+  const member = findMember(run, machine)
+  if (member === undefined) return undefined
+  const { appliedIndex, clusterId } = member.view
+  const leader = findWorkingLeader(run, member)
+  const end = ends.get(clusterId ?? leader?.view.clusterId ?? null) ?? 0
+  // A new leader may have dropped uncommitted entries, and a forced recovery even committed ones.
+  const index = Math.min(end, leader?.view.lastIndex ?? end)
+  if (appliedIndex >= index) return undefined
+  const canCatchUp = leader
+    ? run.world.connectivity.canHear(leader.machine, member.machine)
+    : hearsMajority(run, member)
+  if (!canCatchUp) return undefined
+  return `${machine} has not caught up: it has applied ${appliedIndex} of the ${index} entries that the log had at the call`
+}
+
+function checkLeader(run: RunView, machine: string | null | undefined): string | undefined {
+  const leader = findMember(run, machine)
+  if (leader === undefined || works(run, leader)) return undefined
+  return run.world.connectivity.isStopping(leader)
+    ? `the leader ${machine} is shutting down`
+    : `no majority follows the leader ${machine} and is connected to it`
+}
+
+function checkFollower(run: RunView, machine: string): string | undefined {
+  const follower = findMember(run, machine)
+  const leader = follower && findWorkingLeader(run, follower)
+  if (leader === undefined) return `${machine} has no leader that a majority follows`
+  if (run.world.connectivity.canHear(leader.machine, machine)) return undefined
+  return `${machine} does not hear the leader ${leader.machine}`
+}
+
+function checkChanges(run: RunView, assertions: readonly Assertion[]): string | undefined {
+  const { pendingChanges, absences } = run.world
+  // A wait that names the members says itself whether a replaced one should be back.
+  const namesMembers = assertions.some(({ kind }) => kind === 'members')
+  const change = [...pendingChanges, ...(namesMembers ? [] : absences)].find(
+    (one) => run.stepMonitor.findStep(one)?.isGenerated !== true,
+  )
+  if (change === undefined) return undefined
+  return `the step (${formatAction(change.action)}) has not finished, because ${change.reason}`
+}
