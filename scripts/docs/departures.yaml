@@ -769,15 +769,21 @@ etcdctl:
     direction: safer
     when: "`--user`"
     etcd: >-
-      Sends a stream to the endpoint after that of its login, where a lagging member can refuse the token. Also logs in before
+      Sends a stream to the endpoint after that of its login, where a lagging member can refuse the token: after all members had restarted, that ended a watch or a lock in 3 of 6 runs. Also logs in before
       a stream of keep-alives. 3.4 omits the credentials when it lists the members for `--cluster`, which a later server refuses
     simulator: Sends a stream to the member of its login, keeps its token for keep-alives, and always sends the credentials
     evidence: source
   connected-endpoints:
     direction: safer
     when: An endpoint of etcdctl or of v3 discovery is paused, is cut off, or returns
-    etcd: Sends calls to a silent endpoint until a ping fails, and uses a returned one only after its backoff. Beside a paused member, 15 of 20 handovers of a lock took 6 s or more
+    etcd: Sends calls to a silent endpoint until a ping fails, and uses a returned one only after its backoff. Beside a paused member, 15 of 20 handovers of a lock took 6 s or more. A write to such an endpoint fails, and if it was the release of a lock, the key blocks the waiters until its lease expires
     simulator: Knows at once which endpoints are connected, so it avoids the first and uses the second immediately
+    evidence: measured
+  idle-connection-of-lock:
+    direction: safer
+    when: "`etcdctl lock` or `elect` releases its key after a member has lost power and booted again"
+    etcd: Can send the release on an idle connection that has died. The command then fails, and its key stays until the lease expires
+    simulator: Dials a new connection for each of these calls
     evidence: measured
   order-of-endpoints:
     direction: safer
@@ -788,7 +794,7 @@ etcdctl:
   shared-backoff:
     direction: safer
     when: Several endpoints of etcdctl or of v3 discovery are down
-    etcd: Each endpoint has its own backoff
+    etcd: Each endpoint has its own backoff, and the kernel repeats an unanswered handshake at growing intervals. A watch that began during a power cut opened 6.5 s later than simulated
     simulator: One backoff covers all endpoints, so a reconnection can come seconds earlier or later. The longest pause, 120 s, has no jitter
     evidence: source
   signal-under-lock:

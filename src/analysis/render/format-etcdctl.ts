@@ -31,10 +31,12 @@ type Of<K extends EtcdctlEvent['kind']> = Extract<EtcdctlEvent, { readonly kind:
 
 /** The description of an etcdctl command. */
 export interface EtcdctlCall extends ClientCall {
-  /** Empty if the command cannot be parsed, or only observes an election. */
+  /** Empty if the command cannot be parsed. */
   readonly name: CommandName | ''
   /** The first positional argument: a key, or a lock or election name. */
   readonly target: string
+  /** True for `elect --listen`. */
+  readonly isObserver?: boolean
 }
 
 const RPCS: Readonly<Record<string, string>> = {
@@ -126,7 +128,13 @@ export function describeEtcdctlCall(
     return { name, target, description: `${verb} snapshot ${truncateValue(target)}`, value: '' }
   }
   if (name === 'elect' && flags.get('listen') === 'true')
-    return { name: '', target, description: `observes election ${quoteName(target)}`, value: '' }
+    return {
+      name,
+      isObserver: true,
+      target,
+      description: `observes election ${quoteName(target)}`,
+      value: '',
+    }
   const verb = VERBS[name]
   if (verb === undefined) {
     // Drop the `$` of an ID variable, so that the member ID `$m4` is shown as the machine name.
@@ -154,13 +162,13 @@ const describeValue = (value: string): string =>
 
 /** Describes output from a long-running command: lock, elect, lease keep-alive or watch. */
 export function formatEtcdctlOutput(
-  { name, target }: EtcdctlCall,
+  { name, target, isObserver }: EtcdctlCall,
   { text, change }: Of<'etcdctl.output'>,
 ): string {
   const lines = text.split('\n')
   if (name === 'lock') return `holds lock ${quoteName(target)}`
   if (name === 'elect')
-    return `wins election ${quoteName(target)}: ${truncateValue(lines[1] ?? '')}`
+    return `${isObserver ? 'sees the leader of' : 'wins'} election ${quoteName(target)}: ${truncateValue(lines[1] ?? '')}`
   if (name === 'lease keep-alive') return 'keeps its lease alive'
   if (name !== 'watch') return truncateValue(lines[0] ?? '')
   if (change === undefined) return `watch event: ${shortenAnswer(lines)}`
@@ -177,11 +185,14 @@ export const formatEtcdctlExit = (
   formatEndOfHold(command, exit) ?? formatCall(command, formatEtcdctlAnswer(command, exit, detail))
 
 /** Describes the end of a command that holds a lock, a leadership or a lease. */
-function formatEndOfHold({ name, target }: EtcdctlCall, exit: EtcdctlExited): string | undefined {
+function formatEndOfHold(
+  { name, target, isObserver }: EtcdctlCall,
+  exit: EtcdctlExited,
+): string | undefined {
   const conclusion = concludeExit(exit)
   const isSuccess = conclusion.kind === 'succeeded'
   if (isSuccess && conclusion.unmet === 'lease') return UNMET.lease
-  if (name !== 'lock' && name !== 'elect') return undefined
+  if (isObserver || (name !== 'lock' && name !== 'elect')) return undefined
   if (!isSuccess && exit.conclusion === undefined) return undefined
   const wasHeld = conclusion.kind === 'unknown' && conclusion.wasHeld
   const verb = isSuccess ? 'releases' : wasHeld ? 'loses' : 'fails to acquire'

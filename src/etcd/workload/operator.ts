@@ -195,8 +195,10 @@ export function auditCalls(
   const options: CallOptions = { endpoint: clientUrl, timeoutUs: seconds(1), isImmediate: true }
   const usesV2 = Object.keys(config.mix).some((feature) => feature.startsWith('v2'))
   const write = `value=v${serial}${hasTtl ? '&ttl=1' : ''}`
+  const key = hasTtl ? AUDIT_KEYS.v2WithTtl : AUDIT_KEYS.v2
   const v2 = [
-    keysCall('PUT', hasTtl ? AUDIT_KEYS.v2WithTtl : AUDIT_KEYS.v2, write, options),
+    keysCall('PUT', key, write, options),
+    keysCall('GET', `${key}?quorum=true`, '', options),
     readTree(options),
   ]
   if (!hasV3Api) return v2

@@ -321,7 +321,7 @@ function react(
   if (call.api === 'v2') {
     learnFromKeysResponse(context, call, body)
     const isRefused = acceptsRefusal && status === 401
-    // The audit reads the clients' directory, which need not exist.
+    // The clients' directory need not exist, and the audit's key may expire. The model judges both.
     const isEmpty = isAudit && call.method === 'GET' && status === 404
     return { isOk: isRefused || isEmpty || (status !== null && status < 300), next: [] }
   }

@@ -263,7 +263,7 @@ const assertionFields = {
     .boolean()
     .optional()
     .describe(
-      'Whether the intended members form one cluster with one leader, and each can commit a write. Removed members, proxies and unused spares do not count as intended members.',
+      'Whether the intended members form one cluster, in which a write and a read through any member succeed once the faults have ended. The page on the verdict defines it under "Healthy".',
     ),
   leader: machineNameSchema
     .optional()

@@ -153,8 +153,9 @@ duration: 70s`,
 ]
 
 test('every liveness invariant has a defect that violates it', () => {
-  // No lost input makes a machine exit, so the defects for `machine-joins` are in test/planted.
-  const covered = new Set([...DEFECTS.map(({ invariant }) => invariant), 'machine-joins'])
+  // No lost input of etcd makes a machine exit or etcdctl wait, so those defects are in test/planted.
+  const planted = ['machine-joins', 'lock-handed-over']
+  const covered = new Set([...DEFECTS.map(({ invariant }) => invariant), ...planted])
 
   expect(covered).toEqual(new Set(liveness.invariants.map(({ name }) => name)))
 })

@@ -81,7 +81,7 @@ test('counts the leases that a new leader restarts together', () => {
   )
 })
 
-test('shows one row for all renewals of a lock, and the key that its release deletes', () => {
+test('shows one row for all renewals of a lock, and the expiry of its lease after the release', () => {
   const steps = [
     { at: '5s', etcdctl: 'lock /l --ttl=3', as: 'holder' },
     { at: '15s', disconnect: 'holder' },
@@ -91,7 +91,7 @@ test('shows one row for all renewals of a lock, and the key that its release del
   expect(aboutLeases({ steps })).toEqual([
     'grants lease ID for 3s',
     'keep-alives',
-    'revokes lease ID, which deletes /l/ID',
+    'lease ID expires',
   ])
   expect(report.match(/sends keep-alives through m\d/g)).toHaveLength(1)
 })

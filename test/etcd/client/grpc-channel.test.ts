@@ -52,14 +52,38 @@ longTest('a pause that begins after a ping is noticed only by the next one', () 
       { at: '17s', pause: 'm1', duration: '20s' },
     ],
     expect: [
-      { never: { event: { kind: 'http.requested' } }, since: '6s', until: '30s' },
-      { by: '32s', since: '30s', event: { kind: 'http.requested', machine: 'operator' } },
+      { never: { event: { kind: 'http.failed' } }, since: '6s', until: '32s' },
+      { by: '34s', since: '32s', event: { kind: 'http.failed', failure: 'dial-timeout' } },
     ],
     duration: '40s',
   })
 
   expect(verdict).toMatchObject({ kind: 'passed' })
 })
+
+/** Measured on 3.4.23, 3.5.30, 3.6.14 and 3.7.1. */
+longTest.each(['3.4', '3.7'])(
+  'a watch logs in again after its member has restarted, on %s',
+  (version) => {
+    const verdict = run({
+      'etcd-version': version,
+      cluster: 1,
+      credentials: 'root:secret',
+      steps: [
+        { at: '4s', etcdctl: 'user add root:secret' },
+        { at: '4.5s', etcdctl: 'user grant-role root root' },
+        { at: '5s', etcdctl: 'auth enable' },
+        { at: '6s', etcdctl: { run: 'watch a', from: 'operator', to: 'm1' }, as: 'watch' },
+        { at: '8s', crash: 'm1', duration: '1s' },
+        { at: '20s', etcdctl: 'put a later' },
+      ],
+      expect: [{ at: '21s', response: 'watch', output: { contains: 'later' } }],
+      duration: '21s',
+    })
+
+    expect(verdict).toMatchObject({ kind: 'passed' })
+  },
+)
 
 longTest('a lock that outlasts its auth token logs in again to release it', () => {
   const verdict = run({

@@ -96,6 +96,7 @@ test.each([['lock'], ['elect']])(
     etcdctl('holder', name, ...argv)
     etcdctl('waiter', name, ...argv)
     run.applyAction({ kind: 'disconnect', id: 'waiter' })
+    run.runUntil(run.now + seconds(1))
     etcdctl('keys', 'get', 'l', '--prefix', '--keys-only')
     etcdctl('leases', 'lease', 'list')
 

@@ -63,13 +63,14 @@ describe('world.always', () => {
 describe('world.eventually', () => {
   test('returns at the moment at which the assertions hold', () =>
     simulate(3, {}, async (world) => {
-      let electedAt = 0
-      world.on('raft.became-leader', ({ t }) => {
-        electedAt = t
+      let followedAt = 0
+      world.on('raft.leader-changed', ({ t }) => {
+        followedAt = t
       })
       await world.apply({ crash: 'leader', duration: '5s' })
       await world.eventually({ leader: 'any' })
-      expect(world.simulation.now).toBe(electedAt)
+      expect(world.simulation.now).toBe(followedAt)
+      expect(world.leader).not.toBeNull()
       await world.eventually({ healthy: true })
     }))
 

@@ -198,7 +198,7 @@ export const NETWORK_STEPS = {
     schema: z
       .literal(true)
       .describe(
-        'Ends every fault, like `heal: true`, and lets no generated fault start afterwards, nor one that waits for an event. Use it before a test reads the final state.',
+        'Ends every fault, like `heal: true`, and lets no generated fault start afterwards, nor one that waits for an event. It also disarms a `drop-message`. Use it before a test reads the final state.',
       ),
     resolve: () => ({ kind: 'heal', isFinal: true }),
     serialize: (_: ActionOfKind<'heal'>) => true as const,

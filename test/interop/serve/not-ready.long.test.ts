@@ -6,9 +6,8 @@ import { connect } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { connect as connectTls } from 'node:tls'
-import { expect, onTestFinished } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { type ServedCluster, type ServeOptions, serve } from '../../../src/node.ts'
-import { longTest } from '../../support/long-suite.ts'
 
 async function serveWithUnready(options: ServeOptions = {}, version: '3.4' | '0.4' = '3.4') {
   const etcd = await serve({ 'etcd-version': version, cluster: 3 }, { speed: 'manual', ...options })
@@ -27,34 +26,31 @@ async function heal(etcd: ServedCluster): Promise<void> {
 const isPending = (promise: Promise<unknown>): Promise<boolean> =>
   Promise.race([promise.then(() => false), sleep(300, true)])
 
-longTest.for(['HTTP/2', 'TLS'])(
-  'the handshake of %s waits until the member is ready',
-  async (kind) => {
-    const { etcd, url, port } = await serveWithUnready(kind === 'TLS' ? { tls: {} } : {})
-    const before = etcd.simulation.now
-    const client =
-      kind === 'TLS'
-        ? connectTls({ host: '127.0.0.1', port, rejectUnauthorized: false })
-        : connectHttp2(url)
-    const handshake = once(client, kind === 'TLS' ? 'secureConnect' : 'remoteSettings')
+test.for(['HTTP/2', 'TLS'])('the handshake of %s waits until the member is ready', async (kind) => {
+  const { etcd, url, port } = await serveWithUnready(kind === 'TLS' ? { tls: {} } : {})
+  const before = etcd.simulation.now
+  const client =
+    kind === 'TLS'
+      ? connectTls({ host: '127.0.0.1', port, rejectUnauthorized: false })
+      : connectHttp2(url)
+  const handshake = once(client, kind === 'TLS' ? 'secureConnect' : 'remoteSettings')
 
-    expect(await isPending(handshake)).toBe(true)
-    expect(etcd.simulation.now).toBe(before)
-    await heal(etcd)
+  expect(await isPending(handshake)).toBe(true)
+  expect(etcd.simulation.now).toBe(before)
+  await heal(etcd)
 
-    await handshake
-    client.destroy()
-  },
-)
+  await handshake
+  client.destroy()
+})
 
-longTest('at manual speed, a request advances time until the member is ready', async () => {
+test('at manual speed, a request advances time until the member is ready', async () => {
   const { etcd, url } = await serveWithUnready()
   await etcd.apply({ heal: true })
 
   expect((await fetch(`${url}/version`)).status).toBe(200)
 })
 
-longTest('a waiting connection outlasts a pause, and ends with the member', async () => {
+test('a waiting connection outlasts a pause, and ends with the member', async () => {
   const { etcd, port } = await serveWithUnready()
   const socket = connect(port, '127.0.0.1').on('error', () => {})
   const closed = new Promise((resolve) => socket.resume().on('close', resolve))
@@ -66,13 +62,13 @@ longTest('a waiting connection outlasts a pause, and ends with the member', asyn
   await closed
 })
 
-longTest('a waiting connection is closed once its client gives up', async () => {
+test('a waiting connection is closed once its client gives up', async () => {
   const { port } = await serveWithUnready()
 
   expect(await text(connect(port, '127.0.0.1').end('PRI * HTTP/2.0'))).toBe('')
 })
 
-longTest('a restart within one advance ends the connections', async () => {
+test('a restart within one advance ends the connections', async () => {
   const { etcd, url } = await serveWithUnready()
   await heal(etcd)
   const client = connectHttp2(url).on('error', () => {})
@@ -87,7 +83,7 @@ longTest('a restart within one advance ends the connections', async () => {
   await closed
 })
 
-longTest('etcd 0.4 answers without a quorum', async () => {
+test('etcd 0.4 answers without a quorum', async () => {
   const { url } = await serveWithUnready({}, '0.4')
 
   expect((await fetch(`${url}/version`)).status).toBe(200)
