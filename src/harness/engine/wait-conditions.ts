@@ -8,13 +8,13 @@
 import { isWorkingLeader } from '../../analysis/health/health-problems.ts'
 import { formatAction } from '../../analysis/render/format-action.ts'
 import type { RunningMember } from '../../world/view.ts'
-import { formMajority, raftVoters } from '../../world/voters.ts'
+import { clusterVoters, holdMajority, raftVoters } from '../../world/voters.ts'
 import type { Assertion } from '../scenario/scenario.ts'
 import { isStateAssertion } from '../scenario/timing.ts'
 import { bindMachines } from './assertions/bind-machines.ts'
 import type { Evaluation } from './assertions/evaluate.ts'
 import { leaderOf, memberOn } from './assertions/state.ts'
-import { listActiveMembers, type RunView } from './run-view.ts'
+import { listActiveMembers, type RunView, recordsOf } from './run-view.ts'
 
 /**
  * By cluster ID: the last index of the longest log that a running member had at the call. The commit
@@ -23,9 +23,16 @@ import { listActiveMembers, type RunView } from './run-view.ts'
 export type LogEnds = ReadonlyMap<string | null, number>
 
 export function findLogEnds(run: RunView): LogEnds {
+  const logs = run
+    .members()
+    .flatMap(({ view: { clusterId, lastIndex: index } }) =>
+      clusterId === null ? [] : { clusterId, index },
+    )
+  // If all members are down, their disks have the logs.
+  const known = logs.length > 0 ? logs : recordsOf(run, 'raft.appended').map(({ event }) => event)
   const ends = new Map<string | null, number>()
-  for (const { view } of run.members())
-    ends.set(view.clusterId, Math.max(view.lastIndex, ends.get(view.clusterId) ?? 0))
+  for (const { clusterId, index } of known)
+    ends.set(clusterId, Math.max(index, ends.get(clusterId) ?? 0))
   return ends
 }
 
@@ -74,10 +81,17 @@ function findWorkingLeader(run: RunView, { view }: RunningMember): RunningMember
   return leaders.find((one) => one.view.name === view.leader) ?? leaders[0]
 }
 
+/** A machine that is powered on counts even while its etcd has yet to start. */
 function hearsMajority(run: RunView, { machine, view }: RunningMember): boolean {
   const { connectivity, membership } = run.world
-  const heard = listActiveMembers(run).filter((one) => connectivity.canHear(machine, one.machine))
-  return formMajority(heard, raftVoters(view, membership))
+  const heard = run.world
+    .powerStates()
+    .flatMap(({ name, power }) =>
+      power !== 'off' && connectivity.canHear(machine, name) ? name : [],
+    )
+  const own = raftVoters(view, membership)
+  // A member that has just started knows its voters only once it has replayed its log.
+  return holdMajority(heard, own.count > 0 ? own : clusterVoters(membership.current))
 }
 
 function checkCatchUp(run: RunView, machine: string | null, ends: LogEnds): string | undefined {
@@ -85,7 +99,7 @@ function checkCatchUp(run: RunView, machine: string | null, ends: LogEnds): stri
   if (member === undefined) return undefined
   const { appliedIndex, clusterId } = member.view
   const leader = findWorkingLeader(run, member)
-  const end = ends.get(clusterId ?? leader?.view.clusterId ?? null) ?? 0
+  const end = ends.get(clusterId ?? run.world.membership.current.clusterId) ?? 0
   // A new leader may have dropped uncommitted entries, and a forced recovery even committed ones.
   const index = Math.min(end, leader?.view.lastIndex ?? end)
   if (appliedIndex >= index) return undefined

@@ -105,8 +105,10 @@ const MAX_MINOR_ROWS = 200
  * client call lies between its occurrences.
  */
 const MIN_FOLDED = 3
-/** A line of etcd's log that occurs less often is minor. */
+/** A line of etcd's log that occurs less often is minor, unless it occurs in a burst. */
 const MIN_LOG_REPEATS = 5
+/** A client that backs off dials three times within etcdctl's timeout. */
+const LOG_BURST = { repeats: 3, withinUs: seconds(5) }
 const MAX_OUTLIERS = 2
 const MAX_CAUSE_DEPTH = 200
 const MAX_ACTION_DEPTH = 12
@@ -491,7 +493,9 @@ function demoteLogLines(
     listAlike(row)
       .filter(({ actor }) => actor === row.actor)
       .reduce((sum, { repeats }) => sum + (repeats?.count ?? 1), 0) >= MIN_LOG_REPEATS
-  const lines = rows.filter((row) => row.topic === 'etcd-log' && isRepeated(row))
+  const isBurst = (row: Candidate) =>
+    (row.repeats?.count ?? 1) >= LOG_BURST.repeats && lastOf(row) - row.t <= LOG_BURST.withinUs
+  const lines = rows.filter((row) => row.topic === 'etcd-log' && (isRepeated(row) || isBurst(row)))
   const lacksError = ({ quote = '' }: Candidate) => Number(quote.includes('<nil>'))
   const ranked = lines.toSorted((a, b) => lacksError(a) - lacksError(b) || lastOf(b) - lastOf(a))
   const isShown = (row: Candidate) =>

@@ -156,6 +156,10 @@ export class ProcessDisk implements Disk {
   }
 
   private reportStall(of: DiskStalled['of'], lengthUs: Micros): void {
+    const { machine, process } = this
+    const until = this.core.now + lengthUs
+    if (machine.slowSync?.process !== process.id || machine.slowSync.until < until)
+      machine.slowSync = { process: process.id, until }
     const event: DiskStalled = { kind: 'disk.stalled', of, lengthUs }
     this.core.publishTransient(this.machine.number, event)
   }

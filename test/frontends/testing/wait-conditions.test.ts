@@ -110,6 +110,19 @@ describe('data', () => {
     )
   }
 
+  for (const version of ['0.4', '3.4', '3.6'] as const) {
+    timesOutOnTenSeeds(
+      `a member does not lack a key after all have lost power, on ${version}`,
+      async (world) => {
+        const follower = followerOf(world)
+        await put(world, '/job', 'x')
+        await world.apply({ crash: world.machines, duration: '1s' })
+        await world.eventually({ store: { '/job': null }, on: follower }, { within: '20s' })
+      },
+      { 'etcd-version': version, cluster: 3 },
+    )
+  }
+
   onTenSeeds('a key that has just been given a short TTL still counts', async (world) => {
     await put(world, '/a', 'x')
     await put(world, '/a', 'x', 3)

@@ -42,6 +42,20 @@ describe('a write and a read through each member succeed at the first healthy in
   })
 })
 
+test.each(['leader', 'follower'])(
+  'an fsync on the %s that outlasts its fault is waited for',
+  (role) =>
+    simulate(3, { seed: 1 }, async (world) => {
+      await world.apply({ 'slow-disk': { machine: role, by: '8s' } })
+      await world.apply({ put: { key: 'a', value: '1', timeout: '100ms' }, 'allow-failure': true })
+      await world.apply({ 'stop-faults': true })
+
+      await world.eventually({ healthy: true })
+
+      await world.apply(world.members.map((to) => ({ put: { key: 'a', value: to, to } })))
+    }),
+)
+
 test('stop-faults disarms a drop-message', () =>
   simulate(3, { seed: 1 }, async (world) => {
     await world.apply({ 'drop-message': { from: 'leader', to: 'follower' }, 'allow-failure': true })
@@ -182,8 +196,8 @@ steps: [{ at: 4s, delay: { from: m1, to: m2, by: 80ms }, duration: 30s }]
 expect: [{ at: 70s, healthy: true }]
 duration: 70s`))
 
-test.each(['k', 'k/audit/x'])('on 0.4, the key %s does not disturb the audit', (key) =>
-  check({ 'etcd-version': '0.4', cluster: 3 }, { seed: 1, runs: 3 }, async (world) => {
+test.each(['k', 'k/audit/x'])('on 0.4, the key %s does not disturb the audit', async (key) => {
+  await check({ 'etcd-version': '0.4', cluster: 3 }, { seed: 1, runs: 3 }, async (world) => {
     await world.apply({ put: { key, value: 'x' }, 'allow-failure': true })
-  }),
-)
+  })
+})
