@@ -43,7 +43,7 @@ duration: 70s`,
   },
   ...[
     ['v3-discovery-backoff', '{ at: 0s, discovery: refusing, duration: 12s }'],
-    ['v3-discovery-keep-alive', '{ at: 10s, half-open: m1 }'],
+    ['v3-discovery-ping', '{ at: 10s, half-open: m1 }'],
     ['v3-discovery-reconnect', '{ at: 10s, reset-connections: m1 }'],
   ].map(([input = '', fault]) => ({
     invariant: 'discovery-completes',
