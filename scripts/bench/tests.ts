@@ -33,6 +33,18 @@ const CASES: Readonly<Record<string, () => unknown>> = {
   'a minute with a failover': () =>
     runScenario(scenario({ cluster: 3, steps: [failover], duration: '1m' })),
   'an idle week': () => runScenario(scenario({ cluster: 3, duration: '7d' })),
+  'a week after a removal': () =>
+    runScenario(
+      scenario({ cluster: 3, steps: [{ at: '20s', 'remove-member': 'm3' }], duration: '7d' }),
+    ),
+  'a week with a standby': () =>
+    runScenario(
+      scenario({
+        'etcd-version': '0.4',
+        cluster: { size: 4, bootstrap: 'discovery', flags: ['-cluster-active-size=3'] },
+        duration: '7d',
+      }),
+    ),
   'stale-token, extended by a week': () => {
     const stale = loadScenario('scenarios/stale-token.yaml')
     return runScenario({ ...stale, endsAt: stale.endsAt + days(7) })

@@ -10,6 +10,7 @@
 // prints.
 
 import { handleCommandError } from './error-handler.ts'
+import { showRunProgress } from './show-progress.ts'
 import { createTerminal, type ExitCode, type ProcessIo } from './terminal.ts'
 
 /**
@@ -18,6 +19,7 @@ import { createTerminal, type ExitCode, type ProcessIo } from './terminal.ts'
  */
 export async function runCommandLine(args: readonly string[], io: ProcessIo): Promise<ExitCode> {
   const terminal = createTerminal(io)
+  const endProgress = showRunProgress(terminal)
   try {
     if (args.length === 0) {
       const { walkCommand } = await import('./walk/command.ts')
@@ -27,5 +29,7 @@ export async function runCommandLine(args: readonly string[], io: ProcessIo): Pr
     return await runProgram(args, terminal)
   } catch (thrown) {
     return handleCommandError(thrown, terminal)
+  } finally {
+    endProgress()
   }
 }

@@ -60,7 +60,10 @@ export interface Terminal extends ProcessIo {
    * Writes to stdout without escaping. The caller must escape any text that comes from a scenario.
    */
   readonly outRaw: (text: string) => unknown
-  /** Replaces the progress line, or clears it for ''. Does nothing unless stderr is a TTY. */
+  /**
+   * Replaces the progress line, or clears it for ''. Any other output clears it too. Does nothing
+   * unless stderr is a TTY.
+   */
   readonly status: (text: string) => void
   /** The files that the command reads and writes. */
   readonly files: FileGuard
@@ -75,6 +78,18 @@ export function createTerminal(io: ProcessIo): Terminal {
       .split(STYLE_SEQUENCE)
       .map((part, index) => (index % 2 === 0 ? escapeOutput(part) : part))
       .join('')
+  let hasStatus = false
+  const status = (text: string): void => {
+    if (!io.isErrTerminal || io.env.TERM === 'dumb' || (text === '' && !hasStatus)) return
+    hasStatus = text !== ''
+    // A line that wraps could not be replaced.
+    const line = escapeOutput(text).slice(0, (io.columns ?? 80) - 1)
+    io.err(`\r\u001b[K${line}`)
+  }
+  const write = (stream: 'out' | 'err', text: string): unknown => {
+    status('')
+    return io[stream](text)
+  }
   return {
     ...io,
     name: inWorkingDirectory(io.name, io.env),
@@ -85,14 +100,12 @@ export function createTerminal(io: ProcessIo): Terminal {
     get rows() {
       return io.rows
     },
-    out: (text) => io.out(escapeOutput(text)),
-    err: (text) => io.err(escapeOutput(text)),
-    outStyled: (text) => io.out(escapeStyled(text)),
-    outRaw: io.out,
+    out: (text) => write('out', escapeOutput(text)),
+    err: (text) => write('err', escapeOutput(text)),
+    outStyled: (text) => write('out', escapeStyled(text)),
+    outRaw: (text) => write('out', text),
     files: new FileGuard(),
-    status(text) {
-      if (io.isErrTerminal && io.env.TERM !== 'dumb') io.err(`\r\u001b[K${escapeOutput(text)}`)
-    },
+    status,
   }
 }
 

@@ -2,7 +2,7 @@ import type { Micros } from '../../base/time.ts'
 import { unreachable } from '../../base/unreachable.ts'
 import { formatAvailabilityCheck, formatFetchStart, userDataReport } from './apply-user-data.ts'
 import { decideFetch } from './fetch-decision.ts'
-import { AVAILABILITY_TIMEOUT_US, delayAfterCheck } from './retry.ts'
+import { AVAILABILITY_TIMEOUT_US, delayAfterCheck, MAX_ATTEMPTS } from './retry.ts'
 import type { UserDataSource } from './user-data-source.ts'
 
 /**
@@ -67,6 +67,12 @@ export function stepFetch(
   return stage.kind === 'fetching'
     ? fetchDocument(stage, nowUs)
     : checkAvailability(sources, stage, nowUs)
+}
+
+/** Returns the time or the attempts left before the fetch gives up. See `Program.fastForwardLimits`. */
+export function listFetchLimits(stage: FetchStage): number[] {
+  if (stage.kind === 'checking') return [AVAILABILITY_TIMEOUT_US - stage.waitedUs - 1]
+  return stage.kind === 'fetching' ? [MAX_ATTEMPTS - stage.attempt] : []
 }
 
 function checkAvailability(

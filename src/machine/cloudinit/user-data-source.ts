@@ -33,3 +33,10 @@ export interface FetchEndpoint {
 
 /** An HTTP status (200 to 599), or `unreachable` if the connection fails. */
 export type FetchStatus = number | 'unreachable'
+
+/** Returns the time left before a datasource and its endpoints answer. See `Program.fastForwardLimits`. */
+export function listSourceLimits(source: UserDataSource, nowUs: Micros): Micros[] {
+  const fetches = [source.userDataFetch, source.metaDataFetch]
+  const changesAt = [source.availableFromUs, ...fetches.flatMap((one) => one?.recoversAtUs ?? [])]
+  return changesAt.map((atUs) => atUs - nowUs - 1)
+}

@@ -12,8 +12,9 @@
 import { unreachable } from '../../base/unreachable.ts'
 import type { ProcessId, Program, ProgramInput, StartOptions } from '../../sim/host/program.ts'
 import type { InitSystem } from '../../sim/host/system.ts'
+import { listFetchLimits } from '../cloudinit/fetch-run.ts'
 import { type CloudinitRun, createCloudinitRun, stepCloudinit } from '../cloudinit/run.ts'
-import type { UserDataSource } from '../cloudinit/user-data-source.ts'
+import { listSourceLimits, type UserDataSource } from '../cloudinit/user-data-source.ts'
 import { runIgnition } from '../ignition/run.ts'
 import { kernelCommandLine, METADATA_UNIT } from '../systemd/afterburn.ts'
 import type { Command } from '../systemd/commands.ts'
@@ -29,7 +30,7 @@ import { legacyDropIns } from '../systemd/shipped-units.ts'
 import { type AgentStep, findUnit, type Supervisor, type Systemd } from '../systemd/state.ts'
 import type { UnitDefinition } from '../systemd/unit.ts'
 import { type EtcdService, installEtcdService } from './etcd-service.ts'
-import { type MetadataRun, stepMetadataAgent } from './metadata.ts'
+import { type MetadataRun, metadataRetriesLeft, stepMetadataAgent } from './metadata.ts'
 import { startProgram } from './programs.ts'
 
 /** The options passed to init at each power-on. */
@@ -76,8 +77,11 @@ export const INIT_PROGRAM: Program<InitState, InitOptions, InitSystem> = {
   name: 'init',
   timers: ['restart', 'stop-timeout', 'agent', 'start-timeout'],
   handlesSignals: true,
-  fastForwardLimits: ({ units }, system) =>
-    units.flatMap((unit) => untilStartLimit(unit, system.monotonic())),
+  fastForwardLimits: ({ units, options, agents }, system) => [
+    ...units.flatMap((unit) => untilStartLimit(unit, system.monotonic())),
+    ...options.sources.flatMap((source) => listSourceLimits(source, system.monotonic())),
+    ...agents.flatMap(listAgentLimits),
+  ],
   start(system, options) {
     const stored = system.disk.value('files') as
       | { entries: readonly [string, string][] }
@@ -223,4 +227,12 @@ function handleInput(state: InitState, input: ProgramInput, systemd: Supervisor)
     else if (input.timer === 'start-timeout') handleTimeout(systemd, input.key)
     else if (agent !== undefined) agent.waitingFor = null
   }
+}
+
+/** Ignition has no limit, because it retries forever. */
+function listAgentLimits({ run }: Agent): number[] {
+  if (run.kind === 'metadata') return [metadataRetriesLeft(run)]
+  return run.kind === 'cloudinit' && run.stage.kind !== 'commanding'
+    ? listFetchLimits(run.stage)
+    : []
 }

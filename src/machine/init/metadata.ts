@@ -54,6 +54,9 @@ export function stepMetadataAgent(
   return { kind: 'ended', code: 0 }
 }
 
+/** Returns the attempts left before the agent gives up. See `Program.fastForwardLimits`. */
+export const metadataRetriesLeft = ({ attempt }: MetadataRun): number => MAX_RETRIES - attempt
+
 /** A 404 is not an error: it means that there are no addresses. */
 function fetchMetadata(source: UserDataSource, now: Micros): 'found' | 'not-found' | 'failed' {
   const fetch = source.metaDataFetch

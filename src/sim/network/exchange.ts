@@ -348,14 +348,17 @@ function takeIdle(
 
 /**
  * Returns how many more connections can be created before the timeout keys wrap around, and before
- * each idle connection becomes too old to reuse. See `Program.fastForwardLimits`.
+ * each idle connection becomes too old to reuse, and how many more keep-alive probes can go
+ * unanswered before an exchange fails. See `Program.fastForwardLimits`.
  */
-export function networkFastForwardLimits({ nextConnection, pools }: Network): readonly number[] {
+export function networkFastForwardLimits(network: Network): readonly number[] {
+  const { nextConnection, pools, exchanges } = network
   const left = [TIMEOUT_KEY_COUNT - 1 - (nextConnection & (TIMEOUT_KEY_COUNT - 1))]
   for (const idle of pools.all()) {
     for (const id of idle) left.push(MAX_REUSE_AGE - 1 - (nextConnection - id))
   }
-  return left
+  const probes = exchanges.all().reduce((most, one) => Math.max(most, one.unansweredProbes), 0)
+  return [...left, KEEP_ALIVE_PROBES - probes]
 }
 
 function removeIdle(network: Network, connection: Connection): void {

@@ -428,7 +428,7 @@ function backOff(
     ],
   })
   client.call = null
-  system.setTimer(BACKOFF_TIMER, 0, delayUs)
+  system.setRetryTimer(BACKOFF_TIMER, 0, delayUs)
 }
 
 function logFound(

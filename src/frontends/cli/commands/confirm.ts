@@ -99,7 +99,6 @@ async function runWithProgress(
   let announced = 0
   const onProgress = (run: number, at: SimTime) => {
     if (run > announced) {
-      terminal.status('')
       terminal.err(
         `${scenario.name}: run ${run} on ${prepared.releases} takes about ${duration}.\n`,
       )

@@ -1,5 +1,5 @@
 import { parseRfc3339 } from '../../../../base/date.ts'
-import { hours, minutes, NEVER } from '../../../../base/time.ts'
+import { hours, type Micros, minutes, NEVER } from '../../../../base/time.ts'
 import { unreachable } from '../../../../base/unreachable.ts'
 import type { Program, ProgramInput } from '../../../../sim/host/program.ts'
 import type { System } from '../../../../sim/host/system.ts'
@@ -20,6 +20,7 @@ import {
 } from '../response.ts'
 import {
   badRequestResponse,
+  GC_MIN_AGE_HOURS,
   REGISTRY_PREFIX,
   shouldCollectToken,
   toClientResponse,
@@ -45,6 +46,8 @@ export interface DiscoveryService2019 {
   readonly publicUrl: string
   /** Pending requests, keyed by the exchange with the backing etcd. */
   readonly pending: Map<ExchangeId, PendingRequest>
+  /** The wall-clock time at which the next token that the last collection kept is due, or `NEVER`. */
+  nextTokenDueUs: Micros
 }
 
 interface PendingRequest {
@@ -93,14 +96,15 @@ export const discoveryService2019: Program<DiscoveryService2019> = {
   start(system, options) {
     const publicUrl = startDiscoveryService(system, options)
     system.setTimer(GC_TIMER, 0, GC_INTERVAL_US)
-    return { publicUrl, pending: new Map() }
+    return { publicUrl, pending: new Map(), nextTokenDueUs: NEVER }
   },
   handle(state, input, system) {
     handleInput(state, input, system)
   },
-  clone({ publicUrl, pending }) {
+  fastForwardLimits: ({ nextTokenDueUs }, system) => [nextTokenDueUs - system.wallClock() - 1],
+  clone({ pending, ...rest }) {
     return {
-      publicUrl,
+      ...rest,
       pending: new Map([...pending].map(([exchange, waiting]) => [exchange, { ...waiting }])),
     }
   },
@@ -367,9 +371,12 @@ function respond(client: ExchangeId | null, response: ServiceResponse, system: S
 
 /** Deletes expired tokens. Source: discoveryserver of 2019, handlers/gc.go. */
 function collectGarbage(state: DiscoveryService2019, body: string, system: System): void {
+  state.nextTokenDueUs = NEVER
   for (const { createdAt, token, key } of parseGcRecords(body)) {
     const createdUs = parseRfc3339(createdAt)
     if (createdUs === undefined) continue
+    const dueUs = createdUs + hours(GC_MIN_AGE_HOURS)
+    if (dueUs > system.wallClock()) state.nextTokenDueUs = Math.min(state.nextTokenDueUs, dueUs)
     if (!shouldCollectToken((system.wallClock() - createdUs) / hours(1))) continue
     const [first, second] = deleteTokenRequests(token, key)
     const done = plainTextResponse(200, '')

@@ -56,7 +56,7 @@ function stripPrefix(key: string): string {
 }
 
 /** Only tokens whose age is in this range are garbage-collected. Older ones are skipped. */
-const GC_MIN_AGE_HOURS = 168
+export const GC_MIN_AGE_HOURS = 168
 const GC_MAX_AGE_HOURS = 11 * GC_MIN_AGE_HOURS
 
 export function shouldCollectToken(ageHours: number): boolean {
