@@ -9,7 +9,7 @@
 
 import { isMajority } from '../base/majority.ts'
 import type { MemberView } from '../sim/host/member-view.ts'
-import type { Configuration, Membership } from './membership.ts'
+import type { Configuration, MemberDirectory } from './configuration.ts'
 import type { RunningMember } from './view.ts'
 
 export interface Voters {
@@ -47,7 +47,7 @@ export const clusterVoters = (
  * A member that has yet to receive the log has no voters. One whose Raft has restored a snapshot knows
  * the machines of new voters only once it has also applied that snapshot.
  */
-export function raftVoters(view: MemberView, membership: Membership): Voters {
+export function raftVoters(view: MemberView, membership: MemberDirectory): Voters {
   const { members, detailsOf } = view
   // Every member of etcd 0.4 votes, and is identified by its name.
   const { count, has, listed } = view.raftConfiguration ?? {

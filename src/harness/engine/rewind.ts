@@ -3,7 +3,7 @@ import type { SimTime } from '../../base/time.ts'
 import { Simulation } from './simulation.ts'
 
 /** Starts the scenario of a run again, without the caller's steps, properties and watch of the bugs. */
-export function startReplay({ scenario, options }: Simulation): Simulation {
+function startReplay({ scenario, options }: Simulation): Simulation {
   // `allowViolations` may name a property, which would then be unknown.
   const { watchBug: _, ...others } = options
   return Simulation.start(scenario, { ...others, properties: [], allowViolations: true })
