@@ -41,7 +41,7 @@ const CASES: Readonly<Record<string, () => unknown>> = {
     runScenario(
       scenario({
         'etcd-version': '0.4',
-        cluster: { size: 4, bootstrap: 'discovery', flags: ['-cluster-active-size=3'] },
+        cluster: { size: 4, flags: ['-cluster-active-size=3'] },
         duration: '7d',
       }),
     ),

@@ -124,7 +124,7 @@ export function handleProbeInput(
 const MAX_CLOCK_DIFFERENCE_US = seconds(1)
 
 /**
- * Returns how far the peer's clock is behind the local clock.
+ * Returns how far the peer's clock is behind the local clock, or 0 if it is within the tolerance.
  * The difference is signed, so only the member whose clock is ahead notices it (measured with
  * 3.4.23 and 3.5.16).
  *
@@ -133,16 +133,8 @@ const MAX_CLOCK_DIFFERENCE_US = seconds(1)
  */
 function measureClockDifference(body: string, system: System): Micros {
   const nowUs = system.wallClock()
-  return nowUs - (parseRfc3339(/"Now":"(.*)"/.exec(body)?.[1] ?? '') ?? nowUs)
-}
-
-/** Returns how much further each peer's clock may fall behind. See `Program.fastForwardLimits`. */
-export function listProberLimits({ peers }: Transport): Micros[] {
-  return peers
-    .values()
-    .flatMap(({ probers }) =>
-      PROBER_KINDS.map((kind) => MAX_CLOCK_DIFFERENCE_US - probers[kind].clockDifferenceUs),
-    )
+  const differenceUs = nowUs - (parseRfc3339(/"Now":"(.*)"/.exec(body)?.[1] ?? '') ?? nowUs)
+  return differenceUs > MAX_CLOCK_DIFFERENCE_US ? differenceUs : 0
 }
 
 /**
@@ -166,7 +158,7 @@ export function onPeerHealthTimer(transport: Transport, key: number, system: Sys
       capnslog: [['W', RAFTHTTP, `health check for peer ${link.id} could not connect: ${reason}`]],
     })
   }
-  if (clockDifferenceUs > MAX_CLOCK_DIFFERENCE_US) {
+  if (clockDifferenceUs > 0) {
     const drift = formatGoDuration(clockDifferenceUs)
     const text = `the clock difference against peer ${link.id} is too high [${drift} > 1s]`
     logEvent(system, {

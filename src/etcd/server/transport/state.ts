@@ -155,7 +155,7 @@ export interface Prober {
   isHealthy: boolean
   /** The error of the last probe, or null if it succeeded or none has finished. */
   lastError: string | null
-  /** How far the peer's clock was behind at the last probe; negative if it was ahead. */
+  /** How far the peer's clock was behind at the last probe; 0 if it was within the tolerance. */
   clockDifferenceUs: Micros
 }
 

@@ -1,0 +1,55 @@
+import { expect, test } from 'vitest'
+import { parseScenario } from '../../src/harness/scenario/parse.ts'
+import { scenario } from '../../src/index.ts'
+import { propertyRuns } from '../support/long-suite.ts'
+import { compareWithFullRun } from './fast-forward.ts'
+import { generateLongScenario } from './long-scenarios.ts'
+
+const SEEDS = Array.from({ length: propertyRuns(120) }, (_, index) => index + 1)
+
+test('generated scenarios are the same without fast-forward, and most of them skip', () => {
+  const results = SEEDS.map((seed) => {
+    const document = generateLongScenario(seed)
+    return { document, ...compareWithFullRun(scenario(document)) }
+  })
+
+  expect(results.filter(({ difference }) => difference !== undefined)).toEqual([])
+  expect(results.filter(({ hasSkipped }) => hasSkipped).length).toBeGreaterThan(SEEDS.length / 2)
+}, 900_000)
+
+const userData = (unit: string) =>
+  JSON.stringify(`variant: flatcar\nversion: 1.0.0\nsystemd:\n  units:\n    - ${unit}\n`)
+
+// In each scenario, a program polls for a deadline that only `fastForwardLimits` tells of.
+test.each(
+  Object.entries({
+    'a periodic compaction': `
+cluster: { size: 1, flags: [--auto-compaction-retention=1] }
+steps:
+  - { at: 10s, etcdctl: put /a 1 }
+  - { at: 11s, etcdctl: put /a 2 }
+duration: 3h`,
+    'the expiry of a lease beside one that is renewed': `
+cluster: 1
+steps:
+  - { at: 10s, etcdctl: lease grant 1500 }
+  - { at: 11s, etcdctl: lease grant 30, as: renewed }
+  - { at: 12s, etcdctl: lease keep-alive $renewed }
+duration: 40m`,
+    'the arrival of the user-data of Ignition': `
+machines:
+  - name: m1
+    private-ipv4: 10.10.10.1
+    datasources:
+      - { provider: config-drive, available: 20m, user-data: ${userData('{ name: etcd-member.service, enabled: true }')} }
+duration: 30m`,
+  }),
+)(
+  'a skip does not jump over %s',
+  (_, text) => {
+    const parsed = parseScenario(text, { file: 'long.yaml', read: () => undefined })
+
+    expect(compareWithFullRun(parsed)).toEqual({ hasSkipped: true })
+  },
+  60_000,
+)

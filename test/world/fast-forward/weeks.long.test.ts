@@ -1,0 +1,69 @@
+// Runs that are too long to compare with a run without fast-forward; see test/laws/fast-forward.ts.
+
+import { readFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { hours, minutes } from '../../../src/base/time.ts'
+import { parseScenario } from '../../../src/harness/scenario/parse.ts'
+import { runScenario } from '../../../src/index.ts'
+
+const run = (text: string, maxEvents: number) =>
+  runScenario(parseScenario(text, { file: 'week.yaml', read: () => undefined }), { maxEvents })
+
+test('a revision is compacted during an idle day', () => {
+  const text = `
+cluster: { size: 1, flags: [--auto-compaction-retention=1] }
+steps:
+  - { at: 10s, etcdctl: put /a 1 }
+  - { at: 11s, etcdctl: put /a 2 }
+  - { at: 23h, etcdctl: get /a --rev=2, as: r }
+expect: [{ at: 1d, response: r, output: { contains: compacted } }]
+duration: 1d`
+
+  expect(run(text, 2_000_000).failures).toEqual([])
+}, 120_000)
+
+test.each([
+  ['after a removal', 'cluster: 3\nsteps: [{ at: 20s, remove-member: m3 }]', 100_000],
+  [
+    'with a standby',
+    'etcd-version: "0.4"\ncluster: { size: 4, flags: [-cluster-active-size=3] }',
+    600_000,
+  ],
+  [
+    'with a v2 discovery service that refuses',
+    'cluster: { size: 3, bootstrap: discovery-v2 }\netcd-version: "3.4"\nsteps: [{ at: 0s, discovery: refusing }]',
+    200_000,
+  ],
+])(
+  'a week %s is skipped',
+  (_, text, maxEvents) => {
+    const { end, verdict } = run(`${text}\nduration: 7d`, maxEvents)
+
+    expect([end.kind, verdict.kind]).toEqual(['time-reached', 'passed'])
+  },
+  120_000,
+)
+
+test('the discovery service of 2019 deletes a token in the first collection after a week', () => {
+  const text = `
+etcd-version: "3.4"
+discovery: { service: public-2019 }
+cluster: 1
+steps: [{ at: 10s, curl: { url: "https://discovery.etcd.io/new?size=3" } }]
+duration: 8d`
+  const { trace } = run(text, 500_000)
+  const deletions = [...trace.unrepeated(new Set(['store.changed']))].filter(
+    ({ t }) => t > hours(1),
+  )
+
+  expect(deletions[0]?.t).toBeGreaterThan(hours(168))
+  expect(deletions[0]?.t).toBeLessThan(hours(168) + minutes(6))
+}, 120_000)
+
+test('a known bug is named although its restart loop was skipped', () => {
+  const text = readFileSync('scenarios/upstream/proxy-cannot-restart.yaml', 'utf8')
+  const { end, verdict } = run(text.replace(/^duration: .*/m, 'duration: 7d'), 200_000)
+
+  expect(end.kind).toBe('time-reached')
+  expect(verdict).toMatchObject({ kind: 'expected-failure', knownBugs: ['proxy-cannot-restart'] })
+}, 120_000)
