@@ -23,7 +23,7 @@ describe('world.always', () => {
 
   test('sees a stalled WAL, which records no event, as does a file', async () => {
     const steps = [
-      { at: '5s', 'slow-disk': { machine: 'm1', by: '2s', file: 'wal' }, duration: '1s' },
+      { at: '5s', 'slow-disk': { machine: 'm1', by: '1500ms', file: 'wal' }, duration: '800ms' },
       { at: '5s', etcdctl: 'put a 1' },
     ] as const
     const input = { cluster: 1, steps, duration: '10s' }
