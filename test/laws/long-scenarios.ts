@@ -166,8 +166,9 @@ const ETCD_3: Features = {
     draft.add(25, { curl: { url, method: 'POST', body, timeout: `${draft.end - 35}s` } })
   },
   compaction(draft, random) {
-    const retention = random.pick(['5m', '10m', '20m', '30m', '1h'])
-    if (random.chance(80)) draft.flags.push(`--auto-compaction-retention=${retention}`)
+    // The compactor is periodic only once it has a full set of samples, after the first retention.
+    const retention = random.pick([5, 10, 20, 30, 60].filter((one) => 2 * 60 * one < draft.end))
+    if (random.chance(80)) draft.flags.push(`--auto-compaction-retention=${retention}m`)
     else draft.flags.push('--auto-compaction-mode=revision', '--auto-compaction-retention=1')
     draft.add(draft.end - 22, { etcdctl: 'get /a --rev=2' })
   },
