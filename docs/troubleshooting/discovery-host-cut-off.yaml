@@ -7,7 +7,8 @@ steps:
   - { at: 8s, partition: [[discovery, discovery-2], [discovery-3]] }
   # Fix: stop the host that is cut off. The watch moves to another one.
   - { at: 45s, stop: discovery-3 }
+  - { at: 68s, put: { key: /orders, value: "42" } }
 expect:
   - { at: 44s, diagnosis: incomplete-cluster, on: m1 }
-  - { at: 70s, healthy: true }
+  - { at: 70s, healthy: true, on: m1, store: { /orders: "42" } }
 duration: 70s
