@@ -17,6 +17,8 @@ test('generated scenarios are the same without fast-forward, and most of them sk
   expect(results.filter(({ hasSkipped }) => hasSkipped).length).toBeGreaterThan(SEEDS.length / 2)
 }, 900_000)
 
+const parse = (text: string) => parseScenario(text, { file: 'long.yaml', read: () => undefined })
+
 const userData = (unit: string) =>
   JSON.stringify(`variant: flatcar\nversion: 1.0.0\nsystemd:\n  units:\n    - ${unit}\n`)
 
@@ -47,9 +49,28 @@ duration: 30m`,
 )(
   'a skip does not jump over %s',
   (_, text) => {
-    const parsed = parseScenario(text, { file: 'long.yaml', read: () => undefined })
+    expect(compareWithFullRun(parse(text))).toEqual({ hasSkipped: true })
+  },
+  60_000,
+)
 
-    expect(compareWithFullRun(parsed)).toEqual({ hasSkipped: true })
+test.each([
+  [
+    'an expectation',
+    'cluster: { size: 1, flags: [--no-such-flag] }\nexpect: [{ never: { exit-code: 2 }, since: 59m }]',
+  ],
+  [
+    'a member that stays down',
+    `
+etcd-version: "3.4"
+discovery: { service: registry, size: 1 }
+cluster: { size: 2, bootstrap: discovery-v2, boot-at: [3s, 8s] }
+steps: [{ at: 12s, crash: m2, duration: 2s }]`,
+  ],
+])(
+  'the failure of %s counts the skipped exits too',
+  (_, text) => {
+    expect(compareWithFullRun(parse(`${text}\nduration: 1h`))).toEqual({ hasSkipped: true })
   },
   60_000,
 )

@@ -19,7 +19,11 @@ function hasSkipped(run: Run): boolean {
 /** Yields what the two runs must have in common. */
 function* observe({ trace, fingerprint, verdict, failures }: Run): Generator<unknown> {
   yield* trace
-  yield { fingerprint, verdict, failures: failures.map(({ signature }) => signature) }
+  yield {
+    fingerprint,
+    verdict,
+    failures: failures.map(({ signature, received }) => [signature, received]),
+  }
 }
 
 /** Runs a scenario, and if that has skipped anything, runs it again in full. */

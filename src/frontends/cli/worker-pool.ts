@@ -47,6 +47,7 @@ export type ParentMessage =
 /** A message from a worker about its current task. */
 export type WorkerMessage<Result = unknown> =
   | { readonly kind: 'result'; readonly result: Result }
+  | { readonly kind: 'progress'; readonly text: string }
   | { readonly kind: 'invalid-input'; readonly issues: readonly Issue[] }
 
 /**
@@ -58,7 +59,7 @@ export function openTaskPool<Settings, Task, Result>(
   { createHandler }: TaskKind<Settings, Task, Result>,
   settings: Settings,
   jobs: number,
-  { forkWorker, err }: Pick<Terminal, 'forkWorker' | 'err'>,
+  { forkWorker, err, status }: Pick<Terminal, 'forkWorker' | 'err' | 'status'>,
 ): TaskPool<Task, Result> {
   const handler = createHandler(settings)
   if (jobs === 1 || forkWorker === undefined) return createQueue([createLocalExecutor(handler)])
@@ -68,7 +69,7 @@ export function openTaskPool<Settings, Task, Result>(
     send(child, { kind: 'start', settings, parentPid: process.pid })
     return child
   }
-  return createQueue(Array.from({ length: jobs }, () => createWorkerExecutor(startWorker)))
+  return createQueue(Array.from({ length: jobs }, () => createWorkerExecutor(startWorker, status)))
 }
 
 /** A pool that can run only one task at a time. */
@@ -120,6 +121,7 @@ function createLocalExecutor<Task, Result>(
  */
 function createWorkerExecutor<Task, Result>(
   startWorker: () => ChildProcess,
+  status: Terminal['status'],
 ): Executor<Task, Result> {
   let worker: { readonly child: ChildProcess; readonly exited: Promise<void> } | undefined
   let onMessage: (message: WorkerMessage<Result>) => void
@@ -141,6 +143,7 @@ function createWorkerExecutor<Task, Result>(
       new Promise((resolve, reject) => {
         onMessage = (message) => {
           if (message.kind === 'result') resolve(message.result)
+          else if (message.kind === 'progress') status(message.text)
           else reject(new SimError(message.issues))
         }
         onExit = (reason) => reject(new TaskLostError(`the worker process ${reason}`))

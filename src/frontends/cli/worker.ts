@@ -7,6 +7,7 @@ import { SimError } from '../../base/errors.ts'
 import { tuneV8 } from '../../harness/files/v8-flags.ts'
 import { handleCommandError } from './error-handler.ts'
 import { RUN_TASKS } from './run/run-task.ts'
+import { showRunProgress } from './show-progress.ts'
 import { STOP_SIGNALS } from './signals.ts'
 import type { ParentMessage, TaskHandler, WorkerMessage } from './worker-pool.ts'
 
@@ -51,6 +52,7 @@ async function serveTasks(): Promise<void> {
 // Ctrl-C reaches the whole process group. If it ended a worker, the parent could report a crash.
 for (const signal of STOP_SIGNALS) process.on(signal, () => undefined)
 tuneV8()
+showRunProgress({ status: (text) => send({ kind: 'progress', text }) })
 serveTasks().catch((thrown) => {
   process.exitCode = handleCommandError(thrown, { err: (text) => process.stderr.write(text) })
   process.disconnect?.()

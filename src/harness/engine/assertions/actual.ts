@@ -15,7 +15,7 @@ import type { CommandAssertion, ResponseAssertion } from '../../scenario/scenari
 import { formatFields } from '../../scenario/serialize/assertions.ts'
 import type { HistoryAssertion } from '../../scenario/timing.ts'
 import { describeEtcdFailures } from '../etcd-errors.ts'
-import { type Aliases, type RunView, recordsOf } from '../run-view.ts'
+import type { Aliases, RunView } from '../run-view.ts'
 import type { History } from './history.ts'
 import { isFromSource, matchesValue } from './history.ts'
 import { matchesOutput, matchesText, trimFinalNewline } from './text.ts'
@@ -82,12 +82,14 @@ const MAX_LISTED_TIMES = 5
 
 function describeExits({ program, on }: Of<'exit'>, view: RunView, aliases: Aliases): string {
   const times = new Map<string, number[]>()
-  for (const { t, machine, event } of recordsOf(view, 'process.exited')) {
-    if (event.program !== program || !isOn(on, machine, aliases)) continue
+  for (const { t, machine, event } of view.eventsOfKind(new Set(['process.exited']))) {
+    if (event.kind !== 'process.exited' || event.program !== program) continue
+    if (!isOn(on, machine, aliases)) continue
     const how =
       event.code === null ? `was killed by ${event.signal}` : `exited with code ${event.code}`
     const key = `${program} on ${machine} ${how}`
-    times.set(key, [...(times.get(key) ?? []), t])
+    if (!times.has(key)) times.set(key, [])
+    times.get(key)?.push(t)
   }
   if (times.size === 0) return `${program} did not exit${on === null ? '' : ` on ${on}`}`
   return [...times].map(([how, at]) => `${how} at ${listTimes(at)}`).join(', ')

@@ -7,6 +7,7 @@ import type { Action } from '../../../world/actions/action.ts'
 import { changesDisk } from '../../../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
 import { isHealthy, leaderOf } from '../../engine/assertions/state.ts'
 import { type Diagnosis, findDiagnoses } from '../../engine/diagnoses/diagnoses.ts'
 import { SETTLE_US } from '../../engine/disturbances.ts'
@@ -31,10 +32,12 @@ const SERVING_KINDS = new Set(['server.listening', 'proxy.started'])
  * Returns the unintended exits after which etcd does not serve again, although all faults end and it
  * gets the time to recover. Only a machine's first exit code is reported, since a loop can have several.
  * @param reported The exits that have already failed the run. Their machines are left out.
+ * @param skipped The exits that a fast-forward has skipped. They repeat executed ones, and are only counted.
  */
 export function listLastingExits(
   input: EvidenceInput,
   reported: readonly EtcdExit[],
+  skipped: readonly EtcdExit[],
 ): readonly EtcdExit[] {
   const { simulation } = input
   const exited = listExecutedExits(simulation).flatMap(({ machine, event }) =>
@@ -54,7 +57,11 @@ export function listLastingExits(
     outages.filter(({ machine }) => listExitsOfOutage(healed, machine).length > 0)
   awaitRecovery(healed, () => listLasting().length === 0)
   return listLasting()
-    .flatMap(({ exits }) => exits.filter(({ code }) => code === exits[0]?.code))
+    .flatMap(({ machine, exits }) => {
+      const { code, seq = 0 } = exits[0] ?? {}
+      const repeated = skipped.filter((exit) => exit.machine === machine && exit.seq > seq)
+      return [...exits, ...repeated].filter((exit) => exit.code === code)
+    })
     .sort((a, b) => a.seq - b.seq)
 }
 
@@ -98,13 +105,25 @@ function listExitsOfOutage(run: Simulation, machine: string): readonly EtcdExit[
   const all = listExitsWithRemovals(run, machine)
   const starts = [...run.eventsOfKind(SERVING_KINDS, 'unrepeated')]
   const served = starts.findLast(
-    ({ machine: host, t, seq }) =>
-      host === machine && t + SETTLE_US <= (all.find((exit) => exit.seq > seq)?.at ?? run.now),
+    (start) =>
+      start.machine === machine &&
+      start.t + SETTLE_US <= (all.find((exit) => exit.seq > start.seq)?.at ?? run.now) &&
+      !failsSoonAfter(run, start),
   )
   const exits = all.filter(({ seq }) => seq > (served?.seq ?? 0))
   const changedAt = findLastChange(run, machine)
   const sinceChange = exits.filter(({ at }) => at >= changedAt)
   return sinceChange.length > 0 ? sinceChange : exits
+}
+
+/** Returns true if etcd exits with an error within seconds of a start, also if a fast-forward has skipped that exit. */
+function failsSoonAfter({ trace }: Simulation, start: TraceRecord): boolean {
+  for (const { t, machine, event } of trace.from(start.seq)) {
+    if (t >= start.t + SETTLE_US) break
+    if (machine !== start.machine || event.kind !== 'process.exited') continue
+    if (isEtcd(event.program) && event.code !== null && event.code !== 0) return true
+  }
+  return false
 }
 
 /** Returns true if a machine's etcd is down after an exit that the scenario asserts, and for no later reason. */

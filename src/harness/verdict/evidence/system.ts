@@ -103,8 +103,10 @@ export function examineSystem(input: EvidenceInput, explainsExits: boolean): Sys
         exit.machine === unexplained.machine &&
         exit.at >= unexplained.at),
   )
+  const skipped = exits.filter(({ seq }) => !executed.has(seq))
   // Under generated faults, the check of recovery decides who may stay down.
-  const lasting = explainsExits && !input.hasGeneratedFaults ? listLastingExits(input, broken) : []
+  const lasting =
+    explainsExits && !input.hasGeneratedFaults ? listLastingExits(input, broken, skipped) : []
   return {
     counts,
     exits: [...describeExits(broken, simulation), ...describeLastingExits(lasting, simulation)],
