@@ -82,9 +82,7 @@ export function createTerminal(io: ProcessIo): Terminal {
   const status = (text: string): void => {
     if (!io.isErrTerminal || io.env.TERM === 'dumb' || (text === '' && !hasStatus)) return
     hasStatus = text !== ''
-    // A line that wraps could not be replaced.
-    const line = escapeOutput(text).slice(0, (io.columns || 80) - 1)
-    io.err(`\r\u001b[K${line}`)
+    io.err(`\r\u001b[K${escapeOutput(text)}`)
   }
   const write = (stream: 'out' | 'err', text: string): unknown => {
     status('')

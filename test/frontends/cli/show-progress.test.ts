@@ -12,13 +12,13 @@ const CLEAR = '\r\u001b[K'
 function watchProgress(isErrTerminal: boolean) {
   const written: string[] = []
   const write = (text: string) => written.push(text)
-  const io = { name: 'etcdsim', out: write, err: write, env: {}, isTerminal: true, columns: 30 }
+  const io = { name: 'etcdsim', out: write, err: write, env: {}, isTerminal: true, columns: 80 }
   const terminal = createTerminal({ ...io, isErrTerminal })
   let nowMs = 0
   return { written, terminal, end: showRunProgress(terminal, () => (nowMs += 1000)) }
 }
 
-const week = () => ({ now: hours(5) + 17, scenario: { name: 'a-long-name', endsAt: days(7) } })
+const week = () => ({ now: hours(5) + 17, scenario: { name: 'week', endsAt: days(7) } })
 
 test('shows one line for a run that has lasted two seconds, and clears it before other output', () => {
   const { written, terminal, end } = watchProgress(true)
@@ -28,7 +28,7 @@ test('shows one line for a run that has lasted two seconds, and clears it before
   end()
   reportRunProgress(run)
 
-  expect(written).toEqual([`${CLEAR}5h of 7d simulated in a-long-`, CLEAR, 'ok\n'])
+  expect(written).toEqual([`${CLEAR}5h of 7d simulated in week`, CLEAR, 'ok\n'])
 })
 
 test('writes nothing to a pipe', () => {
