@@ -2,6 +2,7 @@
 //
 // A run that keeps all its packets skips nothing, so the law needs no switch of its own.
 
+import { assertDefined } from '../../src/base/assert.ts'
 import { isSameJson } from '../../src/base/json.ts'
 import { type Run, runScenario, type Scenario } from '../../src/index.ts'
 
@@ -12,7 +13,7 @@ export interface Comparison {
 }
 
 function hasSkipped(run: Run): boolean {
-  const { world } = run.endState()
+  const { world } = assertDefined(run.endState() ?? undefined, 'the run is in memory')
   return world.executedEventCount < world.eventCount
 }
 

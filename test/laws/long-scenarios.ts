@@ -1,7 +1,7 @@
 // Generates long and mostly idle scenarios, each with a few things that act after a time.
 
 import { Random } from '../../src/base/random.ts'
-import type { EtcdVersion } from '../../src/index.ts'
+import type { EtcdVersion, ScenarioInput } from '../../src/index.ts'
 
 /** A scenario under construction. All times are in seconds. */
 class Draft {
@@ -210,7 +210,7 @@ const V2_API_OF_3: Features = {
 }
 
 /** Returns a scenario document of 15 minutes to 3 hours. Its title names its features. */
-export function generateLongScenario(seed: number): object {
+export function generateLongScenario(seed: number): ScenarioInput {
   const random = new Random(`long scenario ${seed}`)
   const version = random.pick(['0.4', '3.4', '3.5', '3.6', '3.7'] as const)
   const draft = new Draft(random, version)
@@ -237,5 +237,5 @@ export function generateLongScenario(seed: number): object {
       .map(({ at, step }) => ({ at: `${at}s`, 'allow-failure': true, ...step })),
     expect: draft.expect,
     duration: `${draft.end}s`,
-  }
+  } as ScenarioInput
 }
