@@ -576,12 +576,18 @@ describe('the log of a blocked member', () => {
 describe('the simulation of a blocked member', () => {
   test.for(EACH_RELEASE)('is unhealthy after an election timeout (%s, %s)', ([version, hold]) => {
     const run = start(version, block('m2', hold))
-    const isHealthyAt = (at: number) => {
+    const problemsAt = (at: number) => {
       run.runUntil(seconds(at))
-      return run.healthProblems()?.length === 0
+      return run.healthProblems()?.map(({ kind }) => kind)
     }
 
-    expect([10.9, 11.2, 29.9, 30.2].map(isHealthyAt)).toEqual([true, false, false, true])
+    // The fault has ended before the timeout, so the length of the fsync is already known.
+    expect([10.9, 11.2, 29.9, 30.2].map(problemsAt)).toEqual([
+      ['awaits-disk'],
+      ['blocked'],
+      ['blocked'],
+      [],
+    ])
     expect(timesOf(finish(run), 'backend.blocked', { machine: 'm2', by: hold })).toEqual([11])
     expect(timesOf(run, 'backend.unblocked', { machine: 'm2' })).toEqual([END])
   })
