@@ -105,7 +105,7 @@ const MAX_MINOR_ROWS = 200
  * client call lies between its occurrences.
  */
 const MIN_FOLDED = 3
-/** A line of etcd's log that occurs less often is minor, unless it occurs in a burst. */
+/** A line of etcd's log that occurs less often is minor, unless a burst of it follows a failure. */
 const MIN_LOG_REPEATS = 5
 /** A client that backs off dials three times within etcdctl's timeout. */
 const LOG_BURST = { repeats: 3, withinUs: seconds(5) }
@@ -493,8 +493,10 @@ function demoteLogLines(
     listAlike(row)
       .filter(({ actor }) => actor === row.actor)
       .reduce((sum, { repeats }) => sum + (repeats?.count ?? 1), 0) >= MIN_LOG_REPEATS
+  const failures = rows.filter(({ topic }) => topic === 'failed-request' || topic === 'cited')
   const isBurst = (row: Candidate) =>
-    (row.repeats?.count ?? 1) >= LOG_BURST.repeats && lastOf(row) - row.t <= LOG_BURST.withinUs
+    (row.repeats?.count ?? 1) >= LOG_BURST.repeats &&
+    failures.some(({ t }) => t <= row.t && lastOf(row) - t <= LOG_BURST.withinUs)
   const lines = rows.filter((row) => row.topic === 'etcd-log' && (isRepeated(row) || isBurst(row)))
   const lacksError = ({ quote = '' }: Candidate) => Number(quote.includes('<nil>'))
   const ranked = lines.toSorted((a, b) => lacksError(a) - lacksError(b) || lastOf(b) - lastOf(a))
