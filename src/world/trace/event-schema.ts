@@ -1,5 +1,6 @@
 import { throwIssue } from '../../base/errors.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
+import { LOCK_PURPOSES } from '../../etcd/etcdctl/event.ts'
 import type { ClusterRequest } from '../../etcd/server/apply/cluster-request.ts'
 import type { MemberChange } from '../../etcd/server/apply/membership.ts'
 import type { V2LogMethod } from '../../etcd/server/apply/v2.ts'
@@ -126,7 +127,7 @@ const SETTING = ['text', 'setting'] as const
 const TOKEN = ['text?', 'setting'] as const
 const MINOR_VERSION = ['text', 'minor-version'] as const
 const CLUSTER_VERSION = ['text', 'cluster-version'] as const
-const PURPOSE = ['optional text', Object.keys(DISCOVERY_REQUESTS)] as const
+const PURPOSE = ['optional text', [...Object.keys(DISCOVERY_REQUESTS), ...LOCK_PURPOSES]] as const
 const METHOD = [
   'text',
   ['GET', 'HEAD', 'PUT', 'POST', 'DELETE', 'OPTIONS', 'PATCH', 'TRACE'],
