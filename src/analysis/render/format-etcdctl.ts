@@ -6,8 +6,9 @@ import {
   spellCommand,
   type WrittenCommand,
 } from '../../etcd/etcdctl/command-line.ts'
-import type { EtcdctlEvent, EtcdctlExited, LockPurpose } from '../../etcd/etcdctl/event.ts'
+import type { EtcdctlEvent, EtcdctlExited } from '../../etcd/etcdctl/event.ts'
 import { listTxnBranches } from '../../etcd/etcdctl/txn.ts'
+import type { LockPurpose } from '../../etcd/shared/lock-purpose.ts'
 import type { HttpRequested } from '../../sim/network/event.ts'
 import { concludeExit } from '../requests/conclusion.ts'
 import {

@@ -47,14 +47,6 @@ export interface StreamOpened {
   readonly id: string
 }
 
-/**
- * The step of a lock or an election for which a request is sent: the transaction that creates the
- * candidate's key, a read or watch of the keys before it, the last read of its key, and its deletion.
- */
-export const LOCK_PURPOSES = ['lock', 'campaign', 'await-turn', 'read-own-key', 'release'] as const
-
-export type LockPurpose = (typeof LOCK_PURPOSES)[number]
-
 /** The state of `etcdctl lock` or `elect` in the queue of the keys under `name/`. */
 export type Candidacy = { readonly name: string; readonly key: string } & (
   | { readonly state: 'queued' }
