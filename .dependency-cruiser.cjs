@@ -91,8 +91,8 @@ module.exports = {
           '^src/sim/host/cluster-status\\.ts$',
           // The names of files and of disk steps.
           '^src/sim/host/disk(-steps)?\\.ts$',
-          // The names of the requests to the discovery service.
-          '^src/etcd/shared/discovery-event\\.ts$',
+          // The names of the requests to the discovery service, and of those for a lock.
+          '^src/etcd/shared/(discovery-event|lock-purpose)\\.ts$',
           // The parsers of etcdctl's arguments and input, which the trace records as they were written.
           '^src/etcd/etcdctl/(command-line|id-variables|txn)\\.ts$',
           // The parser of HTTP requests, for the same reason.
