@@ -64,7 +64,10 @@ const LOCK_REQUESTS: Readonly<Record<LockPurpose, string>> = {
 
 type LabelledRequest = Pick<HttpRequested, 'path' | 'purpose'>
 
-/** Returns false for a request whose response says nothing by itself. A watch can still be rejected. */
+/**
+ * Returns true if a walkthrough shows the response to a request. It does not for a watch, or for the
+ * requests of a lock before the last read of its own key, since their success does not end the command.
+ */
 export function showsResponse(request: LabelledRequest): boolean {
   if ((request.purpose ?? '') in LOCK_REQUESTS) return request.purpose === 'read-own-key'
   return getRpcLabel(request) !== '' && getRpcLabel(request) !== 'watch'

@@ -28,7 +28,10 @@ export interface Outage {
   until: SimTime
 }
 
-/** An outage that lasts this much longer can span another election timeout or retry. */
+/**
+ * If the replay's waits make a real outage this much longer than the simulated one, it can span
+ * another election timeout or retry, and so change the outcome.
+ */
 const MIN_STRETCH_US = seconds(1)
 
 /** Something that the replay has done, and the simulated run has not. */

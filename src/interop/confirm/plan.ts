@@ -261,7 +261,7 @@ class Planner {
   private leaderDueAt = NEVER
   private readonly disks = new SlowDiskPlanner()
   private readonly countdowns = new Countdowns()
-  /** By the number of the fault. */
+  /** The outage that each fault causes, keyed by the fault's number. */
   private readonly faultOutages = new Map<number, Outage>()
   private readonly downtimes: Outage[] = []
 
