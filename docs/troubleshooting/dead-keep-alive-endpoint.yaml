@@ -1,8 +1,7 @@
 title: The member through which a client renews its lease loses power
 etcd-version: "3.5"
 cluster: 3
-machines:
-  - { name: app, private-ipv4: 10.10.10.9, bare: true }
+hosts: [app]
 steps:
   - { at: 5s, etcdctl: lease grant 10, as: first }
   - { at: 6s, etcdctl: put owner alice --lease=$first }

@@ -1,8 +1,7 @@
 title: The holder of a lease is cut off for longer than its TTL
 etcd-version: "3.5"
 cluster: 1
-machines:
-  - { name: app, private-ipv4: 10.10.10.9, bare: true }
+hosts: [app]
 steps:
   - { at: 3s, etcdctl: put orders 42 }
   - { at: 4s, etcdctl: lease grant 5, as: short }

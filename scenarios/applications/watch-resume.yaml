@@ -8,8 +8,7 @@ machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
   - { name: m2, private-ipv4: 10.10.10.2, bare: true }
   - { name: m3, private-ipv4: 10.10.10.3, bare: true }
-  - { name: shop, private-ipv4: 10.10.10.11, bare: true }
-  - { name: copier, private-ipv4: 10.10.10.12, bare: true }
+hosts: [shop, copier]
 steps:
   # m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
   - at: 0s

@@ -167,6 +167,11 @@ export interface MachineConfig {
   readonly bootSpreadUs?: Micros
   /** If true, the machine is not provisioned and runs only programs launched by `start` actions. */
   readonly bare: boolean
+  /**
+   * Set for a host of clients and applications, which the scenario key `hosts` declares. It is a
+   * bare machine outside all regions, and its requests are routed like the operator's.
+   */
+  readonly isAppHost?: true
   /** An etcd that starts at every boot. A machine that has one reads no user-data. */
   readonly etcd?: EtcdService
   /** The text of the cloud-config, Butane or Ignition file, or null for none. */
@@ -179,6 +184,14 @@ export interface MachineConfig {
    */
   readonly datasources?: readonly DatasourceConfig[]
 }
+
+/** Returns the names of the hosts of clients and applications. */
+export const listAppHosts = (machines: readonly MachineConfig[]): readonly string[] =>
+  machines.flatMap(({ name, isAppHost }) => (isAppHost ? name : []))
+
+/** Returns true for the hosts that have no member of their own: the operator and those in `hosts`. */
+export const isClientOnly = (host: string, config: MachineConfig | null | undefined): boolean =>
+  host === 'operator' || config?.isAppHost === true
 
 /** Returns the latest time at which a machine may boot by itself, or 0 if it does not. */
 export const latestBootOf = ({ bootAt, bootSpreadUs = 0 }: MachineConfig): Micros =>

@@ -80,11 +80,11 @@ export function buildNetwork(worldConfig: WorldConfig, prng: Prng): Network {
       addresses: discovery === null ? [] : [discovery.ip],
       names: discovery === null ? [] : discovery.names,
     },
-    ...machines.map(({ name, names = [], region = '' }) => ({
+    ...machines.map(({ name, names = [], region = '', isAppHost }) => ({
       name,
       addresses: [],
       names,
-      region,
+      ...(isAppHost ? {} : { region }),
     })),
     ...extraDiscoveryHosts(worldConfig).map(({ name, ip }) => ({
       name,

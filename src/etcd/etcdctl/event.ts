@@ -47,6 +47,13 @@ export interface StreamOpened {
   readonly id: string
 }
 
+/** A transient event: the `member add` with this ID has succeeded. `memberId` is in hex. */
+export interface MemberAddReported {
+  readonly kind: 'etcdctl.member-added'
+  readonly id: string
+  readonly memberId: string
+}
+
 /** The state of `etcdctl lock` or `elect` in the queue of the keys under `name/`. */
 export type Candidacy = { readonly name: string; readonly key: string } & (
   | { readonly state: 'queued' }

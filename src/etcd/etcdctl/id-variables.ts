@@ -24,35 +24,46 @@ export const findIdVariables = (text: string): readonly string[] =>
 export const renameIdVariables = (text: string, rename: (name: string) => string): string =>
   text.replace(ID_VARIABLE, (_, name: string) => `$${rename(name)}`)
 
+/** What identifies the member of a machine. */
+export interface MachineIdentity {
+  /** The machine's addresses and DNS names. */
+  readonly hosts: readonly string[]
+  /** The hex ID of the member that runs on the machine, if there is one. */
+  readonly memberId?: string | undefined
+}
+
+/** The values of the variables at the time of a command. */
+export interface VariableScope {
+  /** Returns undefined if there is no such machine. */
+  readonly findMachine: (name: string) => MachineIdentity | undefined
+  /** For each `member add` step, the hex ID of its member, or null unless the step has succeeded. */
+  readonly addedMembers: ReadonlyMap<string, string | null>
+  readonly getRevision: () => number
+}
+
 /**
- * Expands each `$name` in a string. A machine name becomes a `MemberReference` in text form, and
- * `$revision` the current revision. Any other name is
- * a step's name, and becomes the lease ID derived from it.
- *
- * @param hostsOf Returns a machine's addresses and DNS names, or undefined if there is no such
- *   machine.
+ * Expands each `$name` in a string. A machine becomes a `MemberReference` in text form, and
+ * `$revision` the current revision. A `member add` step becomes the ID of its member, and stays as it
+ * is if it has not added one. Validation admits only one other kind of name: a step that grants a
+ * lease, which becomes the lease's ID.
  */
-export const expandIdVariables = (
-  text: string,
-  hostsOf: (name: string) => readonly string[] | undefined,
-  getRevision?: () => number,
-): string =>
-  text.replace(ID_VARIABLE, (_, name: string) => {
-    const hosts = hostsOf(name)
-    if (hosts === undefined && name === REVISION_VARIABLE && getRevision)
-      return String(getRevision())
-    return hosts === undefined ? deriveLeaseId(name) : `$${[name, ...hosts].join(',')}`
+export const expandIdVariables = (text: string, scope: VariableScope): string =>
+  text.replace(ID_VARIABLE, (variable, name: string) => {
+    const machine = scope.findMachine(name)
+    if (machine !== undefined) return [variable, machine.memberId ?? '', ...machine.hosts].join(',')
+    if (name === REVISION_VARIABLE) return String(scope.getRevision())
+    if (scope.addedMembers.has(name)) return scope.addedMembers.get(name) ?? variable
+    return deriveLeaseId(name)
   })
 
 /** A machine name given in place of a member ID. The command looks the ID up in the member list. */
-interface MemberReference {
+interface MemberReference extends MachineIdentity {
   readonly machine: string
-  readonly hosts: readonly string[]
 }
 
-/** Parses a reference written by `expandIdVariables`. Returns undefined for any other text. */
+/** Parses a machine's reference from `expandIdVariables`. Returns undefined for any other text. */
 export function parseMemberReference(text: string): MemberReference | undefined {
-  if (!text.startsWith('$')) return undefined
-  const [machine = '', ...hosts] = text.slice(1).split(',')
-  return { machine, hosts }
+  const [variable = '', memberId, ...hosts] = text.split(',')
+  if (!variable.startsWith('$') || memberId === undefined) return undefined
+  return { machine: variable.slice(1), memberId: memberId || undefined, hosts }
 }

@@ -47,6 +47,7 @@ import {
 import { listNeighbours } from '../../search/strategies/neighbours.ts'
 import { MIN_RUNS_TO_GIVE_UP, type SearchTally, watchBugs } from '../../search/tally.ts'
 import { findGaps } from '../../search/untested.ts'
+import { listAppHosts } from '../../world/config.ts'
 import { requireAwaited } from './awaited.ts'
 import type { Failure } from './failure.ts'
 import { blameArbitrary, type Drawn, draw, isArbitrary } from './fault-arbitrary.ts'
@@ -417,10 +418,10 @@ class BodySearch implements TestSubject<PlannedCase, BodyRun> {
   private skipped = 0
 
   constructor(runner: CaseRunner) {
-    const { faults = {}, hosts = [], everyStep } = runner.options
+    const { faults = {}, everyStep } = runner.options
     this.runner = runner
     this.faultArbitrary = isArbitrary(faults) ? faults : undefined
-    this.faultOptions = isArbitrary(faults) || !faults ? {} : { appHosts: hosts, ...faults }
+    this.faultOptions = isArbitrary(faults) || !faults ? {} : faults
     validateFaultOptions(this.faultOptions)
     if (this.faultArbitrary && everyStep) throwNoSteps()
   }
@@ -622,7 +623,8 @@ function createSpace(outcome: Outcome<unknown>, given: FaultOptions): FaultSpace
   const { origin } = outcome.timeline
   const profile = createProfile({ simulation, calls, origin, end: faultsEndAt })
   const cluster = profileCluster(simulation, { origin, end: origin + ms(profile.lengthMs) })
-  const options = { etcdVersion: simulation.scenario.etcdVersion, ...given }
+  const appHosts = listAppHosts(simulation.scenario.machines)
+  const options = { etcdVersion: simulation.scenario.etcdVersion, appHosts, ...given }
   const hosts = [...new Set([...machines, ...cluster.machines])]
   return createFaultSpace(hosts, options, { profile, isRealTime: false }, cluster)
 }

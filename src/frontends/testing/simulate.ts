@@ -27,6 +27,7 @@ import {
   SIMULATION_OPTIONS,
   type SimulationOptions,
 } from '../../harness/engine/simulation-options.ts'
+import { loadScenarioArgument } from '../../harness/files/load-scenario.ts'
 import { requireNeeds } from '../../harness/run/needs.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import { parseSteps } from '../../harness/scenario/parse-steps.ts'
@@ -37,7 +38,6 @@ import type { Exemption } from '../../harness/verdict/exemption.ts'
 import { explainFailure } from '../../harness/verdict/known-bugs/explain.ts'
 import { type CaseDecision, decideStuckClients } from '../../harness/verdict/search-verdict.ts'
 import { decideVerdict } from '../../harness/verdict/verdict.ts'
-import { loadWithAppHosts } from '../../interop/apps/cluster.ts'
 import { describeBadResult } from '../../interop/apps/condition.ts'
 import { extendStepsToApps } from '../../interop/apps/fault-effects.ts'
 import { FaultSchedule } from '../../interop/apps/fault-schedule.ts'
@@ -55,6 +55,7 @@ import { Scheduler } from '../../interop/apps/runtime/scheduler.ts'
 import { TestProcess } from '../../interop/apps/runtime/test-process.ts'
 import { Timeline } from '../../interop/apps/timeline.ts'
 import type { InjectedBug } from '../../world/bug-hooks.ts'
+import { listAppHosts } from '../../world/config.ts'
 import { describeThrower, examineApps, listLoadFailures } from './app-evidence.ts'
 import { requireAwaited } from './awaited.ts'
 import { isSafetyFailure, markClaim } from './claims.ts'
@@ -74,7 +75,10 @@ import {
 export interface WorldOptions {
   /** PRNG seed. The same seed and options give the same run. Default: the scenario's seed. */
   readonly seed?: number | string
-  /** Names of additional hosts, without etcd, to run applications on. Default: none. */
+  /**
+   * Names of additional hosts, without etcd, to run applications on. They are appended to the `hosts`
+   * of the scenario. Default: none.
+   */
   readonly hosts?: readonly string[]
   /**
    * The DNS names and IPv4 addresses that applications have in their configuration, each with the
@@ -279,7 +283,7 @@ export async function runWorld<T>(
   body: (world: World) => T | Promise<T>,
   settings: RunSettings,
 ): Promise<Outcome<T>> {
-  const { name, faults = [], hosts = [] } = options
+  const { name, faults = [] } = options
   const { test, isReplay = false, isSearch = false, baseline, drawn, input } = settings
   const hasGeneratedFaults = faults.length > 0
   const { signal } = settings
@@ -297,7 +301,7 @@ export async function runWorld<T>(
   const ports = new SimulatedPorts(runtime)
   const apps = new Apps(runtime)
   extendStepsToApps(runtime, apps)
-  const declared = run.scenario.machines.filter(({ name }) => !hosts.includes(name))
+  const declared = run.scenario.machines.filter(({ isAppHost }) => !isAppHost)
   const machines = declared.flatMap(({ name, bare, bootAt }) =>
     bare || bootAt !== null ? name : [],
   )
@@ -425,7 +429,7 @@ export function printWarnings(test: string, warnings: readonly RunWarning[]): vo
 
 function createRuntime(run: Simulation, options: WorldOptions): Runtime {
   const { echo = true, ignore = [] } = options
-  const names = new DeploymentNames(run, options.names ?? {}, options.hosts ?? [])
+  const names = new DeploymentNames(run, options.names ?? {}, listAppHosts(run.scenario.machines))
   const scheduler = new Scheduler(run)
   const hosts = new Hosts(scheduler)
   const timeline = new Timeline(scheduler)
@@ -453,7 +457,7 @@ function startInSandbox(cluster: ScenarioArgument, options: StartOptions): Simul
 
 function startSimulation(cluster: ScenarioArgument, options: StartOptions): Simulation {
   const { seed, hosts = [], bugs, programs, properties, failOnKnownBugs = false } = options
-  const scenario = loadWithAppHosts(cluster, hosts)
+  const scenario = loadScenarioArgument(cluster, hosts)
   return Simulation.start(options.from ? { ...scenario, from: options.from } : scenario, {
     ...(seed === undefined ? {} : { seed: String(seed) }),
     ...(bugs === undefined ? {} : { bugs }),

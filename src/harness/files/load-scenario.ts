@@ -7,7 +7,6 @@ import type { EtcdVersion } from '../../base/version.ts'
 import { type ScenarioArgument, toScenario } from '../../harness/scenario/build.ts'
 import { type ParsedScenario, parseScenarioWithWarnings } from '../../harness/scenario/parse.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
-import type { MachineConfig } from '../../world/config.ts'
 import { toRealPath } from './real-path.ts'
 
 const MEBIBYTE = 1_048_576
@@ -52,9 +51,9 @@ export function loadScenario(path: string, displayName: string = path): Scenario
  */
 export const loadScenarioArgument = (
   argument: ScenarioArgument,
-  appHosts: readonly MachineConfig[] = [],
+  hosts: readonly string[] = [],
 ): Scenario =>
-  toScenario(argument, { read: new IncludedFiles(resolve('scenario.yaml')).read, appHosts })
+  toScenario(argument, { read: new IncludedFiles(resolve('scenario.yaml')).read }, hosts)
 
 export interface LoadedScenario extends ParsedScenario {
   /** The real path of each file that the scenario includes, by the name that it uses. */

@@ -4,7 +4,7 @@ import { formatDuration, MAX_DURATION_US } from '../../base/text/duration.ts'
 import { findUndefinedValues } from './errors/dropped-parts.ts'
 import type { DocumentPath, ScenarioIssue } from './errors/issues.ts'
 import { getRegistryNames } from './registry-names.ts'
-import type { ResolveOptions } from './resolve/resolve.ts'
+import { withAppHosts } from './resolve/machines.ts'
 import type { Scenario } from './scenario.ts'
 import type { ScenarioInput } from './schema.ts'
 import { validateScenario } from './validate.ts'
@@ -61,18 +61,11 @@ export interface BuildOptions {
  */
 export function scenario(input: Widened<ScenarioInput>, options: BuildOptions = {}): Scenario {
   validateOptions('scenario', options, { read: FUNCTION })
-  return build(input, options)
-}
-
-type InternalBuildOptions = BuildOptions & Pick<ResolveOptions, 'appHosts'>
-
-function build(input: Widened<ScenarioInput>, options: InternalBuildOptions): Scenario {
   const result = validateScenario(toPlainData(input, 'scenario'), {
     file: null,
     read: options.read ?? (() => undefined),
     locate: () => null,
     known: getRegistryNames(),
-    appHosts: options.appHosts ?? [],
   })
   if (result.kind === 'invalid') throw toSimError(result.errors)
   return result.scenario
@@ -103,14 +96,16 @@ interface WrittenScenario extends Partial<Widened<Omit<ScenarioInput, 'steps'>>>
  * Returns the scenario that an argument stands for. Without a `duration`, it ends at
  * `MAX_DURATION_US`.
  *
+ * @param hosts Names to append to the scenario's `hosts`. The steps of a written scenario can use them.
  * @throws {SimError} as `scenario` does.
  */
 export function toScenario(
   argument: ScenarioArgument,
-  options: InternalBuildOptions = {},
+  options: BuildOptions = {},
+  hosts: readonly string[] = [],
 ): Scenario {
-  if (isScenario(argument)) return argument
-  const input = typeof argument === 'number' ? { cluster: argument } : argument
+  if (isScenario(argument)) return addHosts(argument, hosts)
+  const input: WrittenScenario = typeof argument === 'number' ? { cluster: argument } : argument
   if (typeof input !== 'object' || input === null || Array.isArray(input)) {
     throwIssue({
       code: 'SCENARIO_BAD_ARGUMENT',
@@ -118,7 +113,22 @@ export function toScenario(
       hint: "Pass 3, { cluster: 3, 'etcd-version': '3.5' } or loadScenario('FILE.yaml').",
     })
   }
-  return build({ ...input, duration: input.duration ?? formatDuration(MAX_DURATION_US) }, options)
+  const duration = input.duration ?? formatDuration(MAX_DURATION_US)
+  const added = hosts.length > 0 && { hosts: [input.hosts ?? [], hosts].flat() }
+  return scenario({ ...input, ...added, duration }, options)
+}
+
+/**
+ * Returns the scenario with further names in its `hosts`.
+ *
+ * @throws {SimError} if a name is invalid or taken.
+ */
+export function addHosts(base: Scenario, names: readonly string[]): Scenario {
+  if (names.length === 0) return base
+  const errors: ScenarioIssue[] = []
+  const machines = withAppHosts({ errors, discovery: base.discovery }, base.machines, names)
+  if (errors.length > 0) throw toSimError(errors)
+  return { ...base, machines }
 }
 
 /** Returns true for a resolved scenario, or a copy of one. A `ScenarioInput` has no `endsAt`. */

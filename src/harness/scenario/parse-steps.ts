@@ -30,6 +30,7 @@ import { type ExpectationScope, resolveExpectations, TIMING_KEYS } from './resol
 import { resolveProperties } from './resolve/properties.ts'
 import {
   collectFaultNames,
+  listStepVariables,
   resolveStepActions,
   validateHealTargets,
   validateIdVariables,
@@ -48,6 +49,8 @@ export class StepIndex {
   readonly steps: ScenarioStep[] = []
   /** The names of responses, faults and selected machines. */
   readonly names = new Set<string>()
+  /** The names of the steps that `$name` can refer to. */
+  readonly variables = new Set<string>()
   readonly roles = createRoleScope()
   /** The steps that give a machine other addresses. */
   readonly addressSteps: ScenarioStep[] = []
@@ -61,6 +64,7 @@ export class StepIndex {
     if (findAddressChanges([step]).length > 0) this.addressSteps.push(step)
     for (const action of step.actions.map(withoutTrigger)) {
       for (const name of namesDefinedBy(action)) this.names.add(name)
+      for (const name of listStepVariables([action])) this.variables.add(name)
       if (action.kind === 'select') declareAlias(this.roles, action.name, action.role)
     }
   }
@@ -287,10 +291,12 @@ function resolveEntries(
 /** Tracks the names of responses, which must be unique, and of faults. */
 class StepNames {
   readonly used: LayeredSet<string>
+  readonly variables: LayeredSet<string>
   private count: number
 
   constructor(earlier: StepIndex, count: number) {
     this.used = new LayeredSet(earlier.names)
+    this.variables = new LayeredSet(earlier.variables)
     this.count = count
   }
 
@@ -389,7 +395,8 @@ function resolveNamedStep(
     context.errors.push(createIssue('SCENARIO_DUPLICATE_RESPONSE', [...path, 'as'], { id }))
   }
   validateHealTargets(context, path, actions, names.used)
-  validateIdVariables(context, path, actions, names.used)
+  for (const name of listStepVariables(actions)) names.variables.add(name)
+  validateIdVariables(context, path, actions, names.variables)
   for (const name of collectFaultNames(actions)) names.used.add(name)
   const isChecked = step['allow-failure'] !== true && actions.some(canFail)
   return {

@@ -639,6 +639,12 @@ export const scenarioSchema = z.strictObject({
     .describe(
       'Further machines. An entry with the name of a member or spare of `cluster` refines that machine: its `etcd.flags` are appended, and its other keys replace the defaults.',
     ),
+  hosts: z
+    .array(machineNameSchema)
+    .optional()
+    .describe(
+      'Names of machines without etcd, for clients and applications. They are up from the start, at 10.10.20.1 and the following free addresses. Without `to`, a request from such a host goes where it would go from the operator.',
+    ),
   steps: z.array(stepSchema).optional().describe('The faults, requests and other actions.'),
   'steps-file': stringSchema
     .optional()

@@ -56,6 +56,7 @@ const MACHINE_CODES: ReadonlySet<string> = new Set([
 const DEPENDENT_CODES: ReadonlyMap<string, ReadonlySet<string>> = new Map([
   ['cluster', new Set([...MACHINE_CODES, 'SCENARIO_NO_DISCOVERY'])],
   ['machines', MACHINE_CODES],
+  ['hosts', new Set(['SCENARIO_UNKNOWN_MACHINE', 'SCENARIO_UNKNOWN_ID'])],
   [
     'steps',
     new Set([

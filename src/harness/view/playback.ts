@@ -1,8 +1,10 @@
+import type { PlaybackMachine } from '../../analysis/render/playback/messages.ts'
 import {
   createPlayback,
   type Playback,
   type PlaybackSource,
 } from '../../analysis/render/playback/playback.ts'
+import { addressOf, type MachineConfig } from '../../world/config.ts'
 import type { Run } from '../run/run.ts'
 
 /** User interactions that the scenario's narration does not cover. */
@@ -10,6 +12,12 @@ export type UserChanges = Pick<
   PlaybackSource,
   'changedAt' | 'narratedSeq' | 'whatIf' | 'skipped' | 'pauses' | 'frameStarts' | 'checkTimes'
 >
+
+function toPlaybackMachine(config: MachineConfig): PlaybackMachine {
+  const { name, bare, isAppHost, etcd, userData, datasources } = config
+  const isClient = isAppHost ?? (!bare && (etcd ?? userData ?? datasources) === undefined)
+  return { name, ip: addressOf(config), ...(isClient && { client: { isOnAtStart: bare } }) }
+}
 
 /** Creates the playback of a run. With `raft`, it includes the Raft view. */
 export function createRunPlayback(
@@ -19,10 +27,7 @@ export function createRunPlayback(
   const { scenario, trace, violations, raft, history } = run
   return createPlayback({
     events: trace.unrepeated(),
-    machines: scenario.machines.map(({ name, privateIpv4, publicIpv4 }) => ({
-      name,
-      ip: privateIpv4 ?? publicIpv4 ?? '',
-    })),
+    machines: scenario.machines.map(toPlaybackMachine),
     narration: scenario.narration,
     violations,
     raft,

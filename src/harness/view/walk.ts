@@ -68,6 +68,7 @@ function resolveOptions(run: Run | SavedRun, options: WalkthroughOptions): WalkO
         name: machine.name,
         ip: addressOf(machine),
         userData: machine.userData,
+        isAppHost: machine.isAppHost === true,
       })),
     ],
     discovery: scenario.discovery !== null,

@@ -5,60 +5,12 @@ import { seconds } from '../../base/time.ts'
 import { capabilitiesOf } from '../../base/version.ts'
 import { isHealthy } from '../../harness/engine/assertions/state.ts'
 import type { Simulation } from '../../harness/engine/simulation.ts'
-import { loadScenarioArgument } from '../../harness/files/load-scenario.ts'
-import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
-import { EVENT_MACHINE, EVENT_PEER } from '../../world/actions/triggers.ts'
 import { latestBootOf, type MachineConfig } from '../../world/config.ts'
-import { DISCOVERY_HOST, DISCOVERY_HOSTS } from '../../world/host-roles.ts'
-import { machineIdOf } from '../../world/machine-id.ts'
+import { DISCOVERY_HOST } from '../../world/host-roles.ts'
 
 /** If a machine has not started a member this long after booting, it is assumed not to run one. */
 const START_TIME_US = seconds(10)
-const MAX_APP_HOSTS = 254
-const RESERVED_NAMES = [
-  'operator',
-  ...DISCOVERY_HOSTS,
-  'localhost',
-  'leader',
-  'follower',
-  'followers',
-  EVENT_MACHINE,
-  EVENT_PEER,
-]
-
-/**
- * Resolves the first argument of `simulate`, and adds a bare machine for each application host, at
- * 10.10.20.1 and up. The steps of the argument can name those hosts.
- * @throws {SimError} TESTING_BAD_HOST, and the codes of `scenario`.
- */
-export function loadWithAppHosts(argument: ScenarioArgument, hosts: readonly string[]): Scenario {
-  const machines = hosts.map((name, index): MachineConfig => {
-    const taken = [...RESERVED_NAMES, ...hosts.slice(0, index)]
-    if (
-      taken.includes(name) ||
-      !/^[a-z][a-z0-9-]*(\.[a-z0-9-]+)*$/.test(name) ||
-      index >= MAX_APP_HOSTS
-    )
-      throwBadHost(name, taken)
-    const addresses = { privateIpv4: `10.10.20.${index + 1}`, publicIpv4: null }
-    const unprovisioned = { bare: true, bootAt: null, userData: null, userDataFile: null }
-    return { name, machineId: machineIdOf(name), ...addresses, ...unprovisioned }
-  })
-  const cluster = loadScenarioArgument(argument, machines)
-  const declared = cluster.machines.map(({ name }) => name)
-  const clash = hosts.find((name) => declared.includes(name))
-  if (clash !== undefined) throwBadHost(clash, [...RESERVED_NAMES, ...declared])
-  return { ...cluster, machines: [...cluster.machines, ...machines] }
-}
-
-function throwBadHost(name: string, taken: readonly string[]): never {
-  return throwIssue({
-    code: 'TESTING_BAD_HOST',
-    message: `Cannot add a host named "${name}".`,
-    hint: `Use at most ${MAX_APP_HOSTS} names of lower-case letters, digits, hyphens and dots, other than ${taken.join(', ')}.`,
-  })
-}
 
 /** @throws {SimError} TESTING_UNKNOWN_MACHINE unless an application can run on the host. */
 export function requireHost(cluster: Scenario, name: string): void {

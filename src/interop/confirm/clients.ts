@@ -140,14 +140,13 @@ export class Clients {
     action: ActionOf<'etcdctl'>,
   ): Promise<Response> {
     if (action.keyRequest !== undefined) return this.sendKeyRequest(request, action)
-    const expand = (text: string) =>
-      this.withRealIds(
-        expandIdVariables(
-          text,
-          (name) => this.hostsOf(name),
-          () => request.revision,
-        ),
-      )
+    const findMachine = (name: string) => {
+      const hosts = this.hostsOf(name)
+      return hosts && { hosts }
+    }
+    const { revision, addedMembers } = request
+    const scope = { findMachine, addedMembers, getRevision: () => revision }
+    const expand = (text: string) => this.withRealIds(expandIdVariables(text, scope))
     const args = action.args.map(expand)
     const { name: command, flags, positionals } = readCommand({ ...action, args })
     const login = ['user', 'password'].flatMap((flag) =>

@@ -15,6 +15,7 @@ import { formatDuration } from '../../base/text/duration.ts'
 import { ms, NEVER, type SimTime, seconds } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import { isEtcdExecutable } from '../../base/version.ts'
+import type { VariableScope } from '../../etcd/etcdctl/id-variables.ts'
 import { HEALTH_INTERVAL_US } from '../../etcd/server/api/strict-reconfig-check.ts'
 import { PHASE_STEPS, PHASE_STREAM } from '../../etcd/server/timer-phase.ts'
 import { listActiveMembers } from '../../harness/engine/run-view.ts'
@@ -77,6 +78,8 @@ export interface PlannedRequest extends Lifetime {
   readonly version: EtcdVersion
   /** The value of `$revision`. */
   readonly revision: number
+  /** The simulated IDs that the variables of `member add` steps have. */
+  readonly addedMembers: VariableScope['addedMembers']
   /** If the request goes to a learner, which lists no members: the client URL of a voter. */
   readonly voterUrl: string | undefined
   readonly label: string
@@ -765,6 +768,7 @@ class Planner {
       host: this.hostNumberOf(action.from),
       version: this.findClientVersion(action.from),
       revision: findLeader(simulation.members())?.view.keys().v3?.revision ?? 0,
+      addedMembers: new Map(simulation.world.addedMembers),
       voterUrl: action.kind === 'etcdctl' ? this.findVoterInsteadOf(action.endpoints) : undefined,
       label,
       isByOperator: isByOperator(action),

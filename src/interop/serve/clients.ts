@@ -10,20 +10,24 @@
 // - A connection that uses a lease belongs to the client that was granted the lease.
 
 import type { Socket } from 'node:net'
+import { addHosts } from '../../harness/scenario/build.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
-import { loadWithAppHosts } from '../apps/cluster.ts'
 
 /** Returns true for the name of a host that stands for a real client. */
-export const isClientHost = (name: string): boolean => /^client-\d+$/.test(name)
+const isClientHost = (name: string): boolean => /^client-\d+$/.test(name)
 
 export const listClientHosts = ({ machines }: Scenario): readonly string[] =>
   machines.map(({ name }) => name).filter(isClientHost)
+
+/** Returns the machines that get a real port, which are all but the hosts of clients. */
+export const listServedMachines = ({ machines }: Scenario): readonly string[] =>
+  machines.flatMap(({ name, isAppHost }) => (isAppHost || isClientHost(name) ? [] : name))
 
 /** Adds the hosts of `count` clients to a scenario, unless it declares such hosts itself. */
 export function addClientHosts(scenario: Scenario, count: number): Scenario {
   if (listClientHosts(scenario).length > 0) return scenario
   const names = Array.from({ length: count }, (_, index) => `client-${index + 1}`)
-  return loadWithAppHosts(scenario, names)
+  return addHosts(scenario, names)
 }
 
 /** An open connection of a real client. */

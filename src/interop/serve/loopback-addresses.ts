@@ -57,7 +57,9 @@ const isPublic = (discovery: Discovery): boolean =>
 /** Maps each host address, and each DNS name of the discovery service, to its new address. */
 function buildAddressMap(scenario: Scenario, ipPrefix: string): ReadonlyMap<string, string> {
   const publicPrefix = nextPrefix(ipPrefix)
-  const { discovery, machines } = scenario
+  const { discovery } = scenario
+  // Nothing listens on the hosts of clients, so they keep the addresses that `hosts` implies.
+  const machines = scenario.machines.filter(({ isAppHost }) => !isAppHost)
   if (machines.length > MAX_MACHINES) throwTooManyMachines(machines.length)
   const addressMap = new Map<string, string>()
   if (discovery !== null) {

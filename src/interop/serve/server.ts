@@ -21,7 +21,7 @@ import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { latestBootOf } from '../../world/config.ts'
 import { DISCOVERY_HOST } from '../../world/host-roles.ts'
 import { Bridge, type BridgeOptions } from './bridge.ts'
-import { addClientHosts, isClientHost } from './clients.ts'
+import { addClientHosts, listServedMachines } from './clients.ts'
 import { createControlServer } from './control.ts'
 import { Controller } from './controller.ts'
 import { listen } from './listeners.ts'
@@ -192,9 +192,10 @@ function throwBadOption(message: string, hint: string): never {
 export function describeEndpoints({ session, router, clientRouters, tls }: Bridge) {
   const { run } = session
   const { discovery, token } = run.scenario
+  const served = listServedMachines(run.scenario)
   const machines = run
     .machines()
-    .filter(({ name }) => !isClientHost(name))
+    .filter(({ name }) => served.includes(name))
     .map(({ name, ip }) => {
       return {
         name,

@@ -171,6 +171,15 @@ export function getLifetime(action: RequestAction): 'finite' | 'holding' | 'list
   return isHolding ? 'holding' : 'finite'
 }
 
+/** Returns what the variable `$name` of a step stands for, or undefined if the step creates no ID. */
+export function findCreatedId(action: Action): 'lease' | 'member' | undefined {
+  if (action.kind !== 'etcdctl') return undefined
+  const { name } = readCommand(action)
+  if (name === 'member add') return 'member'
+  const grantsLease = name === 'lease grant' || name === 'lock' || name === 'elect'
+  return grantsLease || action.keyRequest?.ttl !== undefined ? 'lease' : undefined
+}
+
 /** Returns true for the action of a `stop-faults` step. */
 export const isFinalHeal = (action: Action): boolean =>
   action.kind === 'heal' && action.isFinal === true

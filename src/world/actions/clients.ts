@@ -7,12 +7,12 @@ import {
   rawRequestProgram,
 } from '../../etcd/client/raw-request.ts'
 import { replaceMemberVariable } from '../../etcd/client/v2-requests.ts'
-import { expandIdVariables } from '../../etcd/etcdctl/id-variables.ts'
+import { expandIdVariables, type MachineIdentity } from '../../etcd/etcdctl/id-variables.ts'
 import type { EtcdctlOptions } from '../../etcd/etcdctl/process-io.ts'
 import { etcdctl } from '../../etcd/etcdctl/program.ts'
 import { findLeader, findNewestMember } from '../../sim/host/cluster-status.ts'
 import { writeRequestChunk } from '../../sim/network/request-stream.ts'
-import { addressOf } from '../config.ts'
+import { addressOf, isClientOnly } from '../config.ts'
 import type { Configuration } from '../configuration.ts'
 import type { Core } from '../core.ts'
 import { signalProcess, spawnProcess } from '../processes/process-lifecycle.ts'
@@ -66,18 +66,19 @@ function clientUrlOf(core: Core, machine: string): string {
 
 /** Returns the client URLs of the voters or, while none is known, of all machines. */
 export function listDefaultEndpoints(core: Core, { voters }: Configuration): readonly string[] {
-  const machines = voters.length > 0 ? voters : core.worldConfig.machines.map(({ name }) => name)
+  const servers = core.worldConfig.machines.filter(({ isAppHost }) => !isAppHost)
+  const machines = voters.length > 0 ? voters : servers.map(({ name }) => name)
   return machines.map((machine) => clientUrlOf(core, machine))
 }
 
 /**
- * Chooses the endpoints of an etcdctl action that has none. From the operator's host, they are all
+ * Chooses the endpoints of an etcdctl action that has none. From a host without etcd, they are all
  * voters. On a machine, etcdctl uses the local member; if that has been removed from the cluster,
  * the command runs on the first voter instead.
  */
 export function withDefaultRoute(core: Core, current: Configuration, action: Action): Action {
   if (action.kind !== 'etcdctl' || action.endpoints.length > 0) return action
-  if (action.from === 'operator')
+  if (isClientOnly(action.from, core.machineByName(action.from).config))
     return { ...action, endpoints: listDefaultEndpoints(core, current) }
   const from = (action.from in current.removed && current.voters[0]) || action.from
   return { ...action, from, endpoints: [clientUrlOf(core, from)] }
@@ -85,16 +86,19 @@ export function withDefaultRoute(core: Core, current: Configuration, action: Act
 
 export function runEtcdctl(core: Core, action: Of<'etcdctl'>): void {
   const { id, tool, from, limitUs, keyRequest } = action
-  const hostsOf = (name: string): readonly string[] | undefined => {
+  const findMachine = (name: string): MachineIdentity | undefined => {
     const number = core.hostNumbers.get(name)
     const config = number === undefined ? null : core.machine(number).config
     if (config === null) return undefined
     const { publicIpv4, names = [] } = config
-    return [addressOf(config), ...(publicIpv4 === null ? [] : [publicIpv4]), ...names]
+    const hosts = [addressOf(config), ...(publicIpv4 === null ? [] : [publicIpv4]), ...names]
+    const member = listRunningMembers(core).find(({ machine }) => machine === name)
+    return { hosts, memberId: member?.view.id }
   }
   const getRevision = () => findLeader(listRunningMembers(core))?.view.keys().v3?.revision ?? 0
+  const scope = { findMachine, getRevision, addedMembers: core.addedMembers }
   const expand = (text: string) =>
-    keyRequest === undefined ? expandIdVariables(text, hostsOf, getRevision) : text
+    keyRequest === undefined ? expandIdVariables(text, scope) : text
   const args = action.args.map(expand)
   const input = expand(action.input)
   const endpoints = action.endpoints.map((url) => url.replace('http://', ''))

@@ -11,10 +11,10 @@ import {
   simulate,
   type World,
 } from '../../../src/frontends/testing/testing.ts'
+import { loadScenarioArgument } from '../../../src/harness/files/load-scenario.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { parseSteps } from '../../../src/harness/scenario/parse-steps.ts'
 import type { Step } from '../../../src/index.ts'
-import { loadWithAppHosts } from '../../../src/interop/apps/cluster.ts'
 import { FAULT_KINDS } from '../../../src/search/faults/catalogue.ts'
 import { longTest, sampleCases } from '../../support/long-suite.ts'
 import { IS_WINDOWS } from '../../support/platform.ts'
@@ -236,7 +236,7 @@ duration: 1m
       runs: 4,
       faults: { max: 12, maxDuration: '5s' },
     } as const
-    const scope = { scenario: loadWithAppHosts(3, ['app']) }
+    const scope = { scenario: loadScenarioArgument(3, ['app']) }
     const lists = fc.sample(faults(3, { kinds: FAULT_KINDS, appHosts: ['app'] }), {
       numRuns: 300,
       seed: 1,

@@ -22,6 +22,8 @@ import { V3DiscoveryMessages } from '../v3-discovery-messages.ts'
 export interface PlaybackMachine {
   readonly name: string
   readonly ip: string
+  /** Set if nothing starts etcd when the machine boots, and only clients are meant to run on it. */
+  readonly client?: { readonly isOnAtStart: boolean }
 }
 
 /**

@@ -96,6 +96,8 @@ export const isStarting = ({ state, phase }: Participant): boolean =>
 /** Folds trace events into scenes. */
 export class SceneBuilder {
   private readonly messages: MessageTracker
+  /** The machines that are meant to run only clients. */
+  private readonly clients: ReadonlySet<string>
   private readonly registryTracker = new RegistryTracker()
   private readonly serviceTracker = new ServiceTracker()
   private readonly learners = new Learners()
@@ -108,11 +110,14 @@ export class SceneBuilder {
 
   constructor(machines: readonly PlaybackMachine[]) {
     this.messages = new MessageTracker(machines)
+    this.clients = new Set(machines.flatMap(({ name, client }) => (client ? name : [])))
   }
 
-  /** Returns the scene before the first event, with all machines off. */
+  /** Returns the scene before the first event, in which only the hosts of clients are on. */
   static first(machines: readonly PlaybackMachine[]): Scene {
-    const actors = Object.fromEntries(machines.map(({ name }) => [name, OFF]))
+    const actors = Object.fromEntries(
+      machines.map(({ name, client }) => [name, client?.isOnAtStart ? runs('client') : OFF]),
+    )
     return { t: 0, actors, message: null, registry: {}, service: 'up', partitions: [] }
   }
 
@@ -174,6 +179,8 @@ export class SceneBuilder {
     { event }: TraceRecord,
   ): Participant {
     switch (event.kind) {
+      case 'machine.powered-on':
+        return this.clients.has(machine) ? runs('client') : off('booting')
       case 'machine.paused':
         this.paused.set(machine, current)
         return reuseIfEqual(current, off('paused'))
@@ -235,8 +242,6 @@ function off(phase: ParticipantPhase, status: string = phase): Participant {
 
 function applyEvent(current: Participant, event: TraceRecord['event']): Participant {
   switch (event.kind) {
-    case 'machine.powered-on':
-      return off('booting')
     case 'machine.powered-off':
     case 'machine.crashed':
       return OFF

@@ -51,8 +51,9 @@ export function planLanes(
   const spacing = Math.floor((end - left) / names.length)
   if (spacing < MIN_SPACING) return undefined
   // Hosts in different subnets can have the same last octet, which would then identify neither.
-  const octets = machines.map(({ ip }) => abbreviateHost(ip))
-  const labelOf = ({ name, ip }: WalkMachine): string => {
+  const octets = machines.flatMap(({ ip, isAppHost }) => (isAppHost ? [] : abbreviateHost(ip)))
+  const labelOf = ({ name, ip, isAppHost }: WalkMachine): string => {
+    if (isAppHost) return name
     if (ip === '') return name.replace(/^.*-/, '-')
     const octet = abbreviateHost(ip)
     return octets.indexOf(octet) === octets.lastIndexOf(octet) ? `${name} ${octet}` : name
@@ -66,7 +67,10 @@ export function planLanes(
     ]),
     end,
     maxTime,
-    powered: new Set(names.filter((name) => name === OPERATOR || isDiscoveryHost(name))),
+    powered: new Set([
+      ...names.filter((name) => name === OPERATOR || isDiscoveryHost(name)),
+      ...machines.flatMap(({ name, isAppHost }) => (isAppHost ? name : [])),
+    ]),
   }
 }
 
@@ -89,7 +93,10 @@ export function abbreviateAddresses(
   machines: readonly WalkMachine[],
 ): readonly WalkRow[] {
   const labels = rows.flatMap((row) => (row.kind === 'arrow' ? row.label : []))
-  const addresses = [...machines.map(({ ip }) => ip), ...labels].join().match(IPV4_ADDRESS) ?? []
+  const addresses =
+    [...machines.flatMap(({ ip, isAppHost }) => (isAppHost ? [] : ip)), ...labels]
+      .join()
+      .match(IPV4_ADDRESS) ?? []
   if (new Set(addresses.map((ip) => ip.slice(0, ip.lastIndexOf('.')))).size > 1) return rows
   const abbreviate = (text: string): string => text.replace(IPV4_ADDRESS, abbreviateHost)
   return rows.map((row) => {

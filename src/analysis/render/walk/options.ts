@@ -41,6 +41,8 @@ export interface WalkMachine {
   readonly name: string
   readonly ip: string
   readonly userData?: string | null
+  /** True for a host of clients, which is on from the start and whose lane shows no address. */
+  readonly isAppHost?: boolean
 }
 
 /** The data shown in the footer. */

@@ -116,6 +116,15 @@ const ISSUES = {
     hint: () =>
       'Use letters, digits, dashes and underscores, such as m1. The names "discovery", "operator", "leader", "follower", "any" and "none" are reserved.',
   }),
+  SCENARIO_HOST_NAME_TAKEN: defineIssue<{ name: string }>({
+    message: (d) => `Cannot add a host named "${d.name}", because that name is taken.`,
+    hint: () =>
+      'Use a name that no machine, other host or role has, such as alice. "hosts" lists only the machines without etcd.',
+  }),
+  SCENARIO_TOO_MANY_HOSTS: defineIssue<{ name: string }>({
+    message: (d) => `There is no free address for the host "${d.name}".`,
+    hint: () => 'List fewer hosts: they share the 254 addresses from 10.10.20.1 on.',
+  }),
   SCENARIO_DUPLICATE_ADDRESS: defineIssue<{ address: string; other: string }>({
     message: (d) => `The address ${d.address} is already used by ${d.other}.`,
     hint: () => 'Give each host a unique address, such as 10.10.10.4.',
@@ -292,7 +301,8 @@ const ISSUES = {
   }),
   SCENARIO_UNSUPPORTED_FORMAT: defineIssue<{ name: string }>({
     message: (d) => `Unsupported etcdctl output format "${d.name}".`,
-    hint: () => 'Remove -w to use the simple format.',
+    hint: () =>
+      'Remove -w to use the simple format. For revisions and the other fields, post the request to the JSON gateway: curl: { method: POST, url: "http://leader:2379/v3/kv/range", body: \'{"key": "Zm9v"}\' }.',
   }),
   SCENARIO_WATCH_PROGRAM: defineIssue<object>({
     message: () =>
@@ -300,11 +310,12 @@ const ISSUES = {
     hint: () => 'Remove "--" and the program.',
   }),
   SCENARIO_UNKNOWN_ID: defineIssue<UnknownName>({
-    message: (d) => `"$${d.name}" refers to neither a machine nor an etcdctl step.`,
+    message: (d) =>
+      `"$${d.name}" refers to neither a machine nor a step that grants a lease or runs "member add".`,
     hint: (d) =>
       withSuggestion(
         d,
-        `Use one of ${formatList(d.known)}. A machine name expands to its member ID, and a step name to its lease ID.`,
+        `Use one of ${formatList(d.known)}. A machine stands for its member ID. A step stands for its lease (lease grant, lock, elect, or put with "ttl") or for the member that it has added.`,
       ),
   }),
   SCENARIO_BAD_URL: defineIssue<{ text: string; reason: string }>({

@@ -1,4 +1,5 @@
 import { isIpv4 } from '../../../base/address.ts'
+import { EVENT_MACHINE, EVENT_PEER } from '../../../world/actions/triggers.ts'
 import type { MachineConfig } from '../../../world/config.ts'
 import { machineIdOf } from '../../../world/machine-id.ts'
 import { createIssue, type DocumentPath } from '../errors/issues.ts'
@@ -26,7 +27,7 @@ export function findMachinePath({ machines = [] }: ScenarioShape, name: string):
 
 /**
  * Returns the machines by name: first those that `cluster` expands to, then the others under
- * `machines` in file order. If a name is duplicated, the first machine is kept.
+ * `machines` in file order, and then those in `hosts`. If a name is duplicated, the first machine is kept.
  */
 export function resolveMachines(
   context: ResolveContext,
@@ -67,7 +68,47 @@ export function resolveMachines(
     const machine = resolveMachine(context, path, shape, bootPath)
     machines.set(shape.name, isBehindNat ? { ...machine, isBehindNat } : machine)
   }
-  return machines
+  const all = withAppHosts(context, [...machines.values()], scenario.hosts ?? [])
+  return new Map(all.map((machine) => [machine.name, machine]))
+}
+
+/** Names that a machine may have, but a host of applications may not. */
+const RESERVED_HOST_NAMES = ['localhost', EVENT_MACHINE, EVENT_PEER]
+
+/**
+ * Returns the machines followed by a host for each name in `hosts`. Each host takes the lowest free
+ * address in 10.10.20.0/24.
+ */
+export function withAppHosts(
+  context: Pick<ResolveContext, 'errors' | 'discovery'>,
+  machines: readonly MachineConfig[],
+  names: readonly string[],
+): readonly MachineConfig[] {
+  const { errors, discovery } = context
+  const all = [...machines]
+  const taken = new Set([
+    ...RESERVED_NAMES,
+    ...RESERVED_HOST_NAMES,
+    ...(discovery === null ? [] : [discovery.ip, ...discovery.names]),
+    ...machines.flatMap((one) => [one.name, one.privateIpv4, one.publicIpv4, ...(one.names ?? [])]),
+  ])
+  const addresses = Array.from({ length: 254 }, (_, index) => `10.10.20.${index + 1}`)
+  for (const [index, name] of names.entries()) {
+    const path = ['hosts', index]
+    const privateIpv4 = addresses.find((address) => !taken.has(address))
+    if (taken.has(name)) errors.push(createIssue('SCENARIO_HOST_NAME_TAKEN', path, { name }))
+    else if (!isValidMachineName(name))
+      errors.push(createIssue('SCENARIO_BAD_MACHINE_NAME', path, { name }))
+    else if (privateIpv4 === undefined)
+      errors.push(createIssue('SCENARIO_TOO_MANY_HOSTS', path, { name }))
+    else {
+      taken.add(name).add(privateIpv4)
+      const identity = { name, machineId: machineIdOf(name), privateIpv4, publicIpv4: null }
+      const unprovisioned = { bare: true, bootAt: null, userData: null, userDataFile: null }
+      all.push({ ...identity, ...unprovisioned, isAppHost: true })
+    }
+  }
+  return all
 }
 
 const hasBootTimeList = ({ cluster }: ScenarioShape): boolean =>
@@ -142,8 +183,7 @@ function validateName(
   machines: ReadonlyMap<string, unknown>,
 ): void {
   const at = [...path, 'name']
-  // A host of an application may have a qualified name, such as api.default.svc.
-  if (!isValidMachineName(name) && !(name.includes('.') && isValidHostname(name))) {
+  if (!isValidMachineName(name)) {
     context.errors.push(createIssue('SCENARIO_BAD_MACHINE_NAME', at, { name }))
   } else if (machines.has(name)) {
     context.errors.push(createIssue('SCENARIO_DUPLICATE_MACHINE', at, { name }))
@@ -220,5 +260,8 @@ function registerAddresses(
 const isValidHostname = (name: string): boolean =>
   /^[A-Za-z0-9]([\w.-]{0,251}[A-Za-z0-9])?$/.test(name) && !isIpv4(name) && name !== 'localhost'
 
+/** The name of a machine is one word, or a qualified name such as api.default.svc. */
 const isValidMachineName = (name: string): boolean =>
-  /^[A-Za-z0-9][\w-]{0,62}$/.test(name) && !RESERVED_NAMES.has(name)
+  name.includes('.')
+    ? isValidHostname(name)
+    : /^[A-Za-z0-9][\w-]{0,62}$/.test(name) && !RESERVED_NAMES.has(name)

@@ -21,7 +21,6 @@ import {
 import { parseCloudConfig } from '../../../machine/cloudinit/cloud-config.ts'
 import type { Action } from '../../../world/actions/action.ts'
 import { isFault } from '../../../world/actions/action-properties.ts'
-import type { MachineConfig } from '../../../world/config.ts'
 import { DEFAULT_NETWORK, latestBootOf, type NetworkConfig } from '../../../world/config.ts'
 import { type EventPattern, listMachines } from '../../../world/pattern.ts'
 import {
@@ -81,8 +80,6 @@ export interface ResolveOptions {
   readonly readBytes?: (path: string) => string | undefined
   readonly locate: (path: DocumentPath) => SourceLocation | null
   readonly known: RegistryNames
-  /** The hosts that a test will add to the scenario, which steps can therefore name. */
-  readonly appHosts?: readonly MachineConfig[]
 }
 
 /**
@@ -130,13 +127,12 @@ export function resolveScenario(
   if (parseDuration(shape.duration) === 0)
     errors.push(createIssue('SCENARIO_ZERO_DURATION', ['duration'], {}))
   const roles = createRoleScope()
-  const appHosts = (options.appHosts ?? []).map((host) => [host.name, host] as const)
-  const stepContext = { ...context, roles, machines: new Map([...machines, ...appHosts]) }
+  const stepContext = { ...context, roles }
   const steps = resolveSteps(stepContext, stepShapes)
   const configuration = {
     etcdVersion,
     discovery: service,
-    machines: [...stepContext.machines.values()],
+    machines: [...machines.values()],
     steps: steps.map(({ step }) => step),
   }
   // Do not assume that all steps are known if the scenario is built in TypeScript, where a test
@@ -308,7 +304,9 @@ function resolveNetwork(
   const base = DEFAULT_NETWORK
   const srv = { ...(cluster && listSrvRecords(cluster, context.etcdVersion)), ...shape.srv }
   const path: DocumentPath = ['network']
-  const regions = new Set([...context.machines.values()].map(({ region }) => region))
+  const regions = new Set(
+    [...context.machines.values()].flatMap(({ region, isAppHost }) => (isAppHost ? [] : [region])),
+  )
   if (shape['inter-region-latency'] !== undefined && regions.size === 1)
     context.errors.push(
       createIssue('SCENARIO_NO_REGIONS', [...path, 'inter-region-latency'], {}, 'key'),

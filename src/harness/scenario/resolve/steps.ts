@@ -3,7 +3,12 @@ import { NEVER, type SimTime } from '../../../base/time.ts'
 import { capabilitiesOf } from '../../../base/version.ts'
 import { findIdVariables, REVISION_VARIABLE } from '../../../etcd/etcdctl/id-variables.ts'
 import type { Action } from '../../../world/actions/action.ts'
-import { canFail, isFault, isRequestAction } from '../../../world/actions/action-properties.ts'
+import {
+  canFail,
+  findCreatedId,
+  isFault,
+  isRequestAction,
+} from '../../../world/actions/action-properties.ts'
 import { listHosts, renameHosts } from '../../../world/actions/role-aliases.ts'
 import { EVENT_MACHINE, EVENT_PEER } from '../../../world/actions/triggers.ts'
 import { eventFieldsOf } from '../../../world/trace/event-schema.ts'
@@ -73,8 +78,13 @@ export function resolveSteps(
   for (const [index, actions] of actionsByStep.entries()) {
     validateHealTargets(context, ['steps', index], actions, known)
   }
+  // The names of invalid steps stay usable here too.
+  const invalid = resolved.flatMap(
+    ({ step, response }) => (step.actions.length === 0 && response) || [],
+  )
+  const variables = new Set([...listStepVariables(actionsByStep.flat()), ...invalid])
   for (const [index, actions] of actionsByStep.entries()) {
-    validateIdVariables(context, ['steps', index], actions, names)
+    validateIdVariables(context, ['steps', index], actions, variables)
     validateRequestReferences(context, ['steps', index], actions, names)
   }
   const steps = resolved.map(({ step }) => step)
@@ -175,11 +185,15 @@ export function validateHealTargets(
   }
 }
 
+/** Returns the names of the steps that grant a lease or add a member, which `$name` can refer to. */
+export const listStepVariables = (actions: readonly Action[]): readonly string[] =>
+  actions.filter(isRequestAction).flatMap((action) => (findCreatedId(action) ? action.id : []))
+
 /**
- * Reports each `$name` in an etcdctl command that is neither a machine nor a step.
+ * Reports each `$name` in an etcdctl command that stands for no ID.
  *
  * @param path - Location of the step.
- * @param known - Names of the steps whose lease ID may be referenced.
+ * @param known - The names from `listStepVariables`.
  */
 export function validateIdVariables(
   context: ResolveContext,
@@ -191,10 +205,12 @@ export function validateIdVariables(
     if (action.kind !== 'etcdctl' || action.keyRequest !== undefined) continue
     for (const name of [...action.args, action.input].flatMap(findIdVariables)) {
       if (name === REVISION_VARIABLE) continue
-      if (context.machines.has(name) || context.roles?.aliases.has(name) || known.has(name))
-        continue
+      const servers = [...context.machines.values()].flatMap((one) =>
+        one.isAppHost ? [] : one.name,
+      )
+      if (servers.includes(name) || context.roles?.aliases.has(name) || known.has(name)) continue
       const named = [...known].filter((step) => !isDefaultName(step))
-      const names = new Set([...context.machines.keys(), ...listRolesAndAliases(context), ...named])
+      const names = new Set([...servers, ...listRolesAndAliases(context), ...named])
       names.delete('followers')
       const data = { name, known: [...names] }
       context.errors.push(createIssue('SCENARIO_UNKNOWN_ID', [...path, 'etcdctl'], data))

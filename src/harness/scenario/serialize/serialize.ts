@@ -6,6 +6,7 @@ import type { Bytes } from '../../../sim/network/http.ts'
 import {
   type DatasourceConfig,
   DEFAULT_NETWORK,
+  listAppHosts,
   type MachineConfig,
   type NetworkConfig,
 } from '../../../world/config.ts'
@@ -85,7 +86,7 @@ function toScenarioInput(scenario: Scenario, companionFiles: CompanionFiles): Sc
   const { hosts, srv } = serializeHosts({
     version: etcdVersion,
     discovery,
-    machines: machines.map((machine) => toMachineInput(machine, companionFiles)),
+    machines: machines.flatMap((one) => (one.isAppHost ? [] : toMachineInput(one, companionFiles))),
     srv: groupSrvRecords(network),
   })
   return {
@@ -110,6 +111,7 @@ function toScenarioInput(scenario: Scenario, companionFiles: CompanionFiles): Sc
     ...unlessEmptyObject('limits', serializeLimits(scenario.limits ?? {})),
     ...(scenario.credentials === undefined ? {} : { credentials: scenario.credentials }),
     ...hosts,
+    ...unlessEmptyList('hosts', [...listAppHosts(machines)]),
     ...inlineOrStoreSteps(companionFiles, toStepInputs(scenario, companionFiles)),
     ...unlessEmptyList('bugs', [...bugs]),
     ...unlessEmptyList('expect', expect.map(serializeExpectation)),

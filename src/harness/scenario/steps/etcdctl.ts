@@ -8,6 +8,7 @@ import {
 } from '../../../etcd/etcdctl/command-line.ts'
 import { findShellOperator, shellSplit } from '../../../etcd/etcdctl/shell-split.ts'
 import { listHosts } from '../../../world/actions/role-aliases.ts'
+import { isClientOnly } from '../../../world/config.ts'
 import { listInitialMachines } from '../../../world/membership.ts'
 import { createIssue, type DocumentPath, type ScenarioIssue } from '../errors/issues.ts'
 import { isMachineGroup, isRoleOrAlias, type ResolveContext } from '../resolve/context.ts'
@@ -44,7 +45,7 @@ const longForm = z.strictObject({
   to: machineNamesSchema
     .optional()
     .describe(
-      'The members to use as endpoints. Default: the machine in `from`, or from the operator, the current voters.',
+      'The members to use as endpoints. Default: the machine in `from`, but all current voters if that is the operator or is listed in `hosts`.',
     ),
   timeout: durationSchema.optional().describe('Same as --command-timeout. Default: 5s.'),
   input: stringSchema
@@ -57,7 +58,7 @@ type LongForm = z.output<typeof longForm>
 const etcdctl = z
   .union([stringSchema, z.array(stringSchema).min(1), longForm])
   .describe(
-    'Runs an etcdctl v3 command (etcd 3.x). `$name` expands to the member ID of that machine, or to the ID of the lease granted by that step. `$revision` expands to the current revision of the leader.',
+    'Runs an etcdctl v3 command (etcd 3.x). `$name` expands to an ID. For a machine, it is that of its member. For a step, it is that of its lease (`lease grant`, `lock`, `elect`, or `put` with `ttl`) or of the member that its `member add` has added. `$revision` expands to the current revision of the leader.',
   )
 
 const etcdutl = z
@@ -149,7 +150,7 @@ function chooseRoute(
   from: LongForm['from'],
   to: LongForm['to'],
 ): { readonly from: string | undefined; readonly to: readonly string[] } {
-  const named = [to ?? localMemberOf(from) ?? []].flat()
+  const named = [to ?? localMemberOf(context, from) ?? []].flat()
   const [first] = named
   if (first !== undefined) {
     return { from: from ?? (isMachineGroup(context, first) ? 'operator' : undefined), to: named }
@@ -192,6 +193,7 @@ export function serializeEtcdctlRoute(
   context: SerializeContext,
 ): Pick<z.input<typeof longForm>, 'from' | 'to' | 'timeout'> {
   const to = endpoints.map((endpoint) => findEndpointMachine(endpoint, context) ?? from)
-  const route = to.length > 0 ? { from, to } : from === 'operator' && { from }
+  const sender = context.machines.find(({ name }) => name === from)
+  const route = to.length > 0 ? { from, to } : isClientOnly(from, sender) && { from }
   return { ...route, ...(limitUs === null ? {} : { timeout: formatDuration(limitUs) }) }
 }

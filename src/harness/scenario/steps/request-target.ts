@@ -1,9 +1,14 @@
 import { parseDuration } from '../../../base/text/duration.ts'
 import type { Micros } from '../../../base/time.ts'
 import { capabilitiesOf } from '../../../base/version.ts'
-import { addressOf } from '../../../world/config.ts'
+import { addressOf, isClientOnly } from '../../../world/config.ts'
 import { createIssue } from '../errors/issues.ts'
-import { resolveDuration, validateHostName, validateMachineName } from '../resolve/context.ts'
+import {
+  type ResolveContext,
+  resolveDuration,
+  validateHostName,
+  validateMachineName,
+} from '../resolve/context.ts'
 import type { SerializeContext, StepContext } from './define-step.ts'
 
 interface RequestTargetShape {
@@ -11,9 +16,12 @@ interface RequestTargetShape {
   readonly to?: string | undefined
 }
 
-/** Returns the member on the sending host, which is the default target. The operator has none. */
-export const localMemberOf = (from: string | undefined): string | undefined =>
-  from === 'operator' ? undefined : from
+/** Returns the member on the sending host, which is the default target, if the host can have one. */
+export const localMemberOf = (
+  { machines }: ResolveContext,
+  from: string | undefined,
+): string | undefined =>
+  from === undefined || isClientOnly(from, machines.get(from)) ? undefined : from
 
 /**
  * Returns the host that sends the request and the client URL of its target. If the step gives only
@@ -23,7 +31,7 @@ export function resolveRequestTarget(
   { context, path }: StepContext,
   input: RequestTargetShape,
 ): { readonly from: string; readonly endpoint: string } {
-  const to = input.to ?? localMemberOf(input.from) ?? 'leader'
+  const to = input.to ?? localMemberOf(context, input.from) ?? 'leader'
   validateMachineName(context, [...path, input.to === undefined ? 'from' : 'to'], to)
   const from = input.from ?? to
   if (input.from !== undefined && input.to !== undefined)
