@@ -876,7 +876,7 @@ Machines and user-data:
     direction: safer
     when: An Ignition config refers to remote files or other configs
     etcd: Fetches them, and waits or stops the boot if that fails
-    simulator: Boots without them
+    simulator: Boots with empty files in their place, and without the configs
     evidence: source
   ignition-validation:
     direction: safer
@@ -892,9 +892,9 @@ Machines and user-data:
     evidence: source
   unsupported-configs:
     direction: stricter
-    when: A Butane variant other than `flatcar` and `fcos`, a section that only `fcos` has, or a quoted comma or semicolon in a parameter of a `data:` URL
+    when: A Butane variant other than `flatcar` and `fcos`, a local unit, tree or config, or a quoted comma or semicolon in a parameter of a `data:` URL
     etcd: Accepts the config
-    simulator: Can reject it, or report an unknown key
+    simulator: Can reject it
     evidence: source
 
 Applications under test:

@@ -118,7 +118,7 @@ describe.each<
   [
     'https://a',
     ignition(ETCD, {}, [], { merge: [{ source: 'https://a' }] }),
-    'Write it inline',
+    'Copy its entries',
     ignition(ETCD, INLINE),
   ],
   [

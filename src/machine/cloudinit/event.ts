@@ -27,14 +27,23 @@ export interface ConfigFilesWritten {
   readonly kind: 'config.files-written'
   readonly paths: readonly string[]
   readonly userData: string
-  /** All of the machine's files by path, including those of earlier user-data. */
+  /** The machine's files whose content is known, by path, including those of earlier user-data. */
   readonly files: ReadonlyMap<string, string>
   /** The units that the user-data starts or enables. */
   readonly started: readonly string[]
-  /** The paths of Ignition's links, and of its files whose contents are remote or appended. */
+  /** The paths of Ignition's links, and of its files whose contents are remote, local or appended. */
   readonly omitted: readonly string[]
   /** The sources of the Ignition configs that the user-data refers to. */
   readonly configs: readonly string[]
+  readonly skippedKeys: readonly SkippedKey[]
+}
+
+/** A key of a Butane or Ignition config that our schema lacks, although its version may have it. */
+export interface SkippedKey {
+  /** With its parents, such as `storage.luks.cex`. */
+  readonly key: string
+  /** 1-based. */
+  readonly line: number
 }
 
 /**

@@ -150,6 +150,7 @@ function apply(run: CloudinitRun, fetched: FetchedStage, systemd: Supervisor): C
     started: provisioned.commands.flatMap(({ unit, command }) => (command === 'stop' ? [] : unit)),
     omitted: [],
     configs: [],
+    skippedKeys: [],
   })
   if (provisioned.rejection === undefined) {
     const units = provisioned.commands.map((command) => command.unit)

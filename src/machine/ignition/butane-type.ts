@@ -1,4 +1,4 @@
-/** A version of Butane's base schema: 1 is `base/v0_1` and 6 is `base/v0_6_exp`. */
+/** A version of Butane's base schema: 1 is `base/v0_1` and 6 is `base/v0_6`. */
 export type SchemaGeneration = 1 | 2 | 3 | 4 | 5 | 6
 
 /** The type of a Butane field. `name` is the Go type name used in error messages. */

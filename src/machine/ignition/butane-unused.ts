@@ -1,6 +1,7 @@
 import type { GoYamlDocument } from '../../base/go/yaml-node.ts'
 import type { TypedStruct } from '../cloudinit/decode.ts'
-import { type ButaneEntry, formatPath, keyText, nodeAt } from './butane-report.ts'
+import type { SkippedKey } from '../cloudinit/event.ts'
+import { type ButaneEntry, formatPath, keyText, locateEntry, nodeAt } from './butane-report.ts'
 import type { ButaneStruct } from './butane-type.ts'
 import { walkStructs } from './butane-walk.ts'
 
@@ -36,6 +37,16 @@ export function findUnusedKeys(
     }))
   })
 }
+
+/** Converts entries of `findUnusedKeys` whose keys the config's version may have, unlike our schema. */
+export const toSkippedKeys = (
+  document: GoYamlDocument,
+  entries: readonly ButaneEntry[],
+): readonly SkippedKey[] =>
+  entries.map((entry) => ({
+    key: entry.path.filter((step) => typeof step === 'string').join('.'),
+    line: locateEntry(document, entry).line + 1,
+  }))
 
 const CONSEQUENCE =
   'Line and column reporting may be inconsistent. Unused keys may not be reported.'

@@ -2,12 +2,13 @@ import { formatGoYamlV3Error } from '../../base/go/yaml-error.ts'
 import type { GoYamlDocument } from '../../base/go/yaml-node.ts'
 import { parseGoYaml } from '../../base/go/yaml-parse.ts'
 import { stringField, type TypedStruct } from '../cloudinit/decode.ts'
+import type { SkippedKey } from '../cloudinit/event.ts'
 import { validateButaneConfig } from './butane-check.ts'
 import { decodeGoYaml } from './butane-decode.ts'
 import { type ButaneEntry, formatReportEntry } from './butane-report.ts'
 import { BUTANE_SCHEMA, COMMON_FIELDS } from './butane-schema.ts'
 import { type ButaneStruct, type SchemaGeneration, schemaForGeneration } from './butane-type.ts'
-import { findUnusedKeys } from './butane-unused.ts'
+import { findUnusedKeys, toSkippedKeys } from './butane-unused.ts'
 import { validateIgnitionConfig } from './check.ts'
 import { findDuplicates } from './duplicates.ts'
 import { serializeIgnitionConfig } from './json.ts'
@@ -21,8 +22,17 @@ export interface ButaneTranslator {
   readonly ignition: string
   /** The Go package names of the root type and of all other types, as used in error messages. */
   readonly packages: readonly [string, string]
+  /** The top-level keys of the variant that the schema lacks. */
+  readonly sections?: readonly string[]
+  /** True if the version is newer than the schema, which may therefore lack any of its keys. */
+  readonly isNewer?: boolean
 }
 
+const FCOS_1_3 = { sections: ['boot_device'] }
+const FCOS_1_5 = { sections: ['boot_device', 'grub'] }
+const FCOS_NEWER = { ...FCOS_1_5, generation: 6, isNewer: true } as const
+
+/** Source: Butane, docs/specs.md, as of July 2026. */
 const TRANSLATORS: ReadonlyMap<string, ButaneTranslator> = new Map([
   translator('flatcar', '1.0.0', { generation: 4, ignition: '3.3.0', base: 'v0_4' }),
   translator('flatcar', '1.1.0', { generation: 5, ignition: '3.4.0', base: 'v0_5' }),
@@ -34,15 +44,17 @@ const TRANSLATORS: ReadonlyMap<string, ButaneTranslator> = new Map([
   translator('fcos', '1.0.0', { generation: 1, ignition: '3.0.0', base: 'v0_1' }),
   translator('fcos', '1.1.0', { generation: 2, ignition: '3.1.0', base: 'v0_2' }),
   translator('fcos', '1.2.0', { generation: 3, ignition: '3.2.0', base: 'v0_3' }),
-  translator('fcos', '1.3.0', { generation: 3, ignition: '3.2.0', base: 'v0_3' }),
-  translator('fcos', '1.4.0', { generation: 4, ignition: '3.3.0', base: 'v0_4' }),
-  translator('fcos', '1.5.0', { generation: 5, ignition: '3.4.0', base: 'v0_5' }),
+  translator('fcos', '1.3.0', { ...FCOS_1_3, generation: 3, ignition: '3.2.0', base: 'v0_3' }),
+  translator('fcos', '1.4.0', { ...FCOS_1_3, generation: 4, ignition: '3.3.0', base: 'v0_4' }),
+  translator('fcos', '1.5.0', { ...FCOS_1_5, generation: 5, ignition: '3.4.0', base: 'v0_5' }),
+  translator('fcos', '1.6.0', { ...FCOS_NEWER, ignition: '3.5.0', base: 'v0_6' }),
+  translator('fcos', '1.7.0', { ...FCOS_NEWER, ignition: '3.6.0', base: 'v0_7' }),
 ])
 
 function translator(
   variant: ButaneTranslator['variant'],
   version: string,
-  { base, ...more }: Pick<ButaneTranslator, 'generation' | 'ignition'> & { readonly base: string },
+  { base, ...more }: Omit<ButaneTranslator, 'variant' | 'packages'> & { readonly base: string },
 ): [string, ButaneTranslator] {
   const rootPackage = version
     .replace(/^(\d+)\.(\d+)\.\d+/, 'v$1_$2')
@@ -72,6 +84,7 @@ export interface ButaneTranslation {
         readonly config: TypedStruct
         /** The Ignition spec version, e.g. "3.3.0". */
         readonly version: string
+        readonly skippedKeys: readonly SkippedKey[]
       }
     | { readonly kind: 'failed'; readonly problem: string }
 }
@@ -79,12 +92,15 @@ export interface ButaneTranslation {
 /**
  * Translates a Butane config to an Ignition config and collects Butane's report.
  *
+ * @param asUpstream - True to report what Butane does without `--files-dir`. By default, a local
+ *   file has unknown content, and a key that a newer version may have is skipped.
+ *
  * Departure: only `flatcar` and `fcos` are supported, without the sections that only `fcos` has,
  * such as `boot_device`. Any other variant is reported as unknown.
  * See `unsupported-configs` in docs/fidelity.md.
  * Source: Butane 0.19.0, config/config.go, TranslateBytes; config/util/util.go, TranslateBytes.
  */
-export function translateButane(text: string): ButaneTranslation {
+export function translateButane(text: string, asUpstream = false): ButaneTranslation {
   const document = parseGoYaml(text, 'v3')
   if (document.kind === 'failed') {
     return failed(`Error unmarshaling yaml: ${formatGoYamlV3Error(document)}`)
@@ -99,7 +115,7 @@ export function translateButane(text: string): ButaneTranslation {
   if (translator === undefined) {
     return failed(`No translator exists for variant ${variant} with version ${version}`)
   }
-  return translateWith(translator, document)
+  return translateWith(translator, document, asUpstream)
 }
 
 function failed(
@@ -124,12 +140,16 @@ function normalizeVersion(text: string): string | undefined {
 const SOURCE_INVALID = 'source config is invalid'
 const RESULT_INVALID = 'config generated was invalid'
 
-function translateWith(translator: ButaneTranslator, document: GoYamlDocument): ButaneTranslation {
+function translateWith(
+  translator: ButaneTranslator,
+  document: GoYamlDocument,
+  asUpstream: boolean,
+): ButaneTranslation {
   const schema = documentSchema(translator)
   const decoded = decodeGoYaml(document, schema, translator.packages[1])
   if (decoded.kind === 'failed') return failed(decoded.message, document)
-  const validation = runValidationStages(translator, document, decoded.value)
-  const { stages, config } = validation
+  const validation = runValidationStages(translator, document, decoded.value, asUpstream)
+  const { stages, config, skippedKeys } = validation
   const entries: ButaneEntry[] = []
   for (const { found, problem } of stages) {
     entries.push(...found)
@@ -141,6 +161,7 @@ function translateWith(translator: ButaneTranslator, document: GoYamlDocument): 
     schema: schemaForGeneration(BUTANE_SCHEMA, generation),
     config,
     version: ignition,
+    skippedKeys,
   } as const
   return { document, entries, result }
 }
@@ -156,6 +177,7 @@ export function documentSchema({ generation, packages }: ButaneTranslator): Buta
  */
 export interface ValidationStages {
   readonly config: TypedStruct
+  readonly skippedKeys: readonly SkippedKey[]
   readonly stages: readonly {
     readonly found: readonly ButaneEntry[]
     /** The fatal message if this stage has an error. */
@@ -168,25 +190,29 @@ export interface ValidationStages {
  * error.
  */
 export function runValidationStages(
-  { variant, generation, ignition }: ButaneTranslator,
+  { variant, generation, ignition, sections = [], isNewer = false }: ButaneTranslator,
   document: GoYamlDocument,
   value: TypedStruct,
+  asUpstream = false,
 ): ValidationStages {
   const schema = schemaForGeneration(BUTANE_SCHEMA, generation)
-  const translation = translateToIgnition(schema, value, generation)
+  const translation = translateToIgnition(schema, value, generation, asUpstream)
   const { config, originOf } = translation
   const generated = [
     ...findDuplicates(schema, config),
     ...validateIgnitionConfig(schema, config, Number(ignition.split('.')[1])),
   ].map((entry) => ({ ...entry, path: originOf(entry.path) }))
+  const isSkipped = ({ path, isKey }: ButaneEntry) =>
+    isKey === true && ((isNewer && !asUpstream) || sections.includes(path.join('.')))
+  const unused = findUnusedKeys(document, schema, value)
   const stages = [
-    { found: findUnusedKeys(document, schema, value), problem: SOURCE_INVALID },
+    { found: unused.filter((entry) => !isSkipped(entry)), problem: SOURCE_INVALID },
     { found: validateButaneConfig(schema, value), problem: SOURCE_INVALID },
     { found: translation.entries, problem: SOURCE_INVALID },
     { found: variant === 'flatcar' ? findUnsupportedFields(config) : [], problem: SOURCE_INVALID },
     { found: generated, problem: RESULT_INVALID },
   ]
-  return { config, stages }
+  return { config, stages, skippedKeys: toSkippedKeys(document, unused.filter(isSkipped)) }
 }
 
 /** Command-line flags of `butane`. */
@@ -210,7 +236,7 @@ export interface ButaneRun {
  * Source: Butane 0.19.0, internal/main.go, main.
  */
 export function runButane(text: string, options: ButaneOptions = {}): ButaneRun {
-  const { document, entries, result } = translateButane(text)
+  const { document, entries, result } = translateButane(text, true)
   const report =
     document === undefined ? [] : entries.map((entry) => formatReportEntry(document, entry))
   const fail = (problem: string): ButaneRun => {

@@ -6,6 +6,7 @@ import {
   structListField,
   type TypedStruct,
 } from '../cloudinit/decode.ts'
+import { SHIPPED_UNITS } from '../systemd/shipped-units.ts'
 import { decodeDataUrl } from './data-url.ts'
 
 export interface IgnitionFile {
@@ -21,7 +22,7 @@ const PRESET = '/etc/systemd/system-preset/20-ignition.preset'
  * finally the preset that enables units.
  *
  * A masked unit is an empty file, which reads the same as a symlink to /dev/null. Files with a
- * remote source are omitted. Spec 2 allows a path to repeat, and then the last write counts.
+ * remote source are left to `standInFiles`. Spec 2 allows a path to repeat, and then the last write counts.
  *
  * Source: Ignition 2.17, internal/exec/stages/files/units.go, createUnits.
  */
@@ -31,18 +32,46 @@ export function ignitionFiles(config: TypedStruct): readonly IgnitionFile[] {
 }
 
 /** Returns the paths of the files and links under `storage`, including those with a remote source. */
-export function storagePaths(config: TypedStruct): readonly string[] {
+export function storagePaths(config: TypedStruct, lists = ['files', 'links']): readonly string[] {
   const storage = structField(config, 'storage')
-  return ['files', 'links']
+  return lists
     .flatMap((key) => structListField(storage, key))
     .flatMap((node) => rootPath(storage, node) ?? [])
 }
 
+/**
+ * Returns a stand-in for each file whose content is unknown, so that the file exists. `findSkipped`
+ * reports those that etcd may depend on.
+ *
+ * A stand-in is empty, except that an empty unit file would mask its unit. A service therefore does
+ * nothing and succeeds, and a unit that exists anyway gets no file.
+ */
+export function standInFiles(
+  config: TypedStruct,
+  known: ReadonlyMap<string, string>,
+): readonly IgnitionFile[] {
+  return storagePaths(config, ['files']).flatMap((path) => {
+    if (known.has(path)) return []
+    if (!path.includes('/systemd/system/')) return { path, content: '' }
+    const isShipped = SHIPPED_UNITS.has(path.replace('/etc/', '/usr/lib/'))
+    return path.endsWith('.service') && !isShipped ? { path, content: IDLE_SERVICE } : []
+  })
+}
+
+const IDLE_SERVICE = '[Service]\nExecStart=/usr/bin/true\nRemainAfterExit=yes\n'
+
 /** Returns what `ignitionFiles` leaves out of `files`. See `ConfigFilesWritten`. */
 export function listOmissions(config: TypedStruct, files: ReadonlyMap<string, string>) {
-  const appended = structListField(structField(config, 'storage'), 'files')
-    .filter((file) => structListField(file, 'append').length > 0)
-    .map((file) => stringField(file, 'path'))
+  const storage = structField(config, 'storage')
+  const entries = structListField(storage, 'files')
+  const pathsWhere = (matches: (file: TypedStruct) => boolean) =>
+    entries.filter(matches).map((file) => rootPath(storage, file))
+  const remote = pathsWhere((file) => decodeContents(file) === undefined)
+  const appended = [
+    ...pathsWhere((file) => structListField(file, 'append').length > 0),
+    // In spec 2, each part of a file is an entry, and is applied unless it is remote.
+    ...pathsWhere((file) => boolField(file, 'append')).filter((path) => remote.includes(path)),
+  ]
   const others = structField(structField(config, 'ignition'), 'config')
   const merged = ['merge', 'append'].flatMap((key) => structListField(others, key))
   return {
@@ -75,14 +104,18 @@ function storedFiles(config: TypedStruct): readonly IgnitionFile[] {
   for (const file of structListField(storage, 'files')) {
     const path = rootPath(storage, file)
     if (path === undefined) continue
-    const contents = structField(file, 'contents')
-    const source = stringField(contents, 'source')
-    const compression = stringField(contents, 'compression')
-    const content = source === '' ? '' : decodeDataUrl(source, compression)
+    const content = decodeContents(file)
     if (!boolField(file, 'append')) written.delete(path)
     if (content !== undefined) written.set(path, (written.get(path) ?? '') + content)
   }
   return [...written].map(([path, content]) => ({ path, content }))
+}
+
+/** Returns undefined if the file's source is remote. */
+function decodeContents(file: TypedStruct): string | undefined {
+  const contents = structField(file, 'contents')
+  const source = stringField(contents, 'source')
+  return source === '' ? '' : decodeDataUrl(source, stringField(contents, 'compression'))
 }
 
 function unitFiles(unit: TypedStruct): readonly IgnitionFile[] {

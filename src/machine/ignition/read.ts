@@ -4,6 +4,7 @@ import { parseGoYaml } from '../../base/go/yaml-parse.ts'
 import { tryParseJson } from '../../base/json.ts'
 import { createSourceText, locationAt } from '../../base/text/source.ts'
 import type { TypedStruct, TypedValue } from '../cloudinit/decode.ts'
+import type { SkippedKey } from '../cloudinit/event.ts'
 import {
   type ButaneEntry,
   type ButanePath,
@@ -18,7 +19,7 @@ import {
   type SchemaGeneration,
   schemaForGeneration,
 } from './butane-type.ts'
-import { findUnusedKeys } from './butane-unused.ts'
+import { findUnusedKeys, toSkippedKeys } from './butane-unused.ts'
 import { validateIgnitionConfig } from './check.ts'
 import { findDuplicates } from './duplicates.ts'
 import { toIgnitionKey } from './json.ts'
@@ -34,6 +35,7 @@ export type IgnitionParseResult =
       readonly config: TypedStruct
       /** The report, with Ignition's field names. Any error means that the config is rejected. */
       readonly entries: readonly ButaneEntry[]
+      readonly skippedKeys: readonly SkippedKey[]
     }
   | {
       readonly kind: 'failed'
@@ -42,8 +44,15 @@ export type IgnitionParseResult =
       readonly at: number
     }
 
-/** The Butane schema generation for each minor version of Ignition spec 3. */
-const GENERATIONS: readonly SchemaGeneration[] = [1, 2, 3, 4, 5]
+/**
+ * The Butane schema generation for each stable minor version of Ignition spec 3.
+ *
+ * Source: Ignition, docs/specs.md, as of July 2026.
+ */
+const GENERATIONS: readonly SchemaGeneration[] = [1, 2, 3, 4, 5, 6, 6]
+
+/** The last minor version of spec 3 that Ignition 2.17, the source of our schema, has as stable. */
+const LAST_SCHEMA_MINOR = 4
 
 const SPEC_3_VERSIONS = GENERATIONS.map((_, minor) => `3.${minor}.0`)
 
@@ -114,6 +123,8 @@ function versionOf(value: Json): Json | undefined {
 /** The types and rules of one version. */
 interface Spec {
   readonly schema: ButaneStruct
+  /** True if the version is newer than the schema, which may therefore lack any of its keys. */
+  readonly isNewer?: boolean
   readonly check: (config: TypedStruct) => readonly ButaneEntry[]
 }
 
@@ -128,6 +139,7 @@ function findSpec(version: Json | undefined): Spec | undefined {
   const schema = schemaForGeneration(BUTANE_SCHEMA, generation)
   return {
     schema,
+    isNewer: minor > LAST_SCHEMA_MINOR,
     check: (config) => [
       ...findDuplicates(schema, config),
       ...validateIgnitionConfig(schema, config, minor),
@@ -215,11 +227,7 @@ const KINDS: ReadonlyMap<string, string> = new Map([
   ['string', 'string'],
 ])
 
-function validate(
-  document: GoYamlDocument,
-  { schema, check }: Spec,
-  config: TypedStruct,
-): { document: GoYamlDocument; config: TypedStruct; entries: readonly ButaneEntry[] } {
+function validate(document: GoYamlDocument, { schema, check, isNewer }: Spec, config: TypedStruct) {
   const ignitionSchema = toIgnitionSchema(withoutButane(schema))
   const unused = findUnusedKeys(document, ignitionSchema, toIgnitionStruct(config)).filter(
     ({ path, isKey }) => isKey === true && path.join('.') !== 'ignition.version',
@@ -228,7 +236,9 @@ function validate(
     ...entry,
     path: entry.path.map((step) => (typeof step === 'string' ? toIgnitionKey(step) : step)),
   }))
-  return { document, config, entries: [...unused, ...entries] }
+  return isNewer
+    ? { document, config, entries, skippedKeys: toSkippedKeys(document, unused) }
+    : { document, config, entries: [...unused, ...entries], skippedKeys: [] }
 }
 
 function toIgnitionSchema(type: ButaneStruct): ButaneStruct {

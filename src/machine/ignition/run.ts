@@ -13,14 +13,20 @@ import { memoizeLast } from '../../base/memoize.ts'
 import { ms, seconds } from '../../base/time.ts'
 import type { InitSystem } from '../../sim/host/system.ts'
 import type { TypedStruct } from '../cloudinit/decode.ts'
-import type { ConfigFilesWritten, ProvisioningEvent } from '../cloudinit/event.ts'
+import type { ConfigFilesWritten, ProvisioningEvent, SkippedKey } from '../cloudinit/event.ts'
 import { looksLikeIgnition } from '../cloudinit/user-data.ts'
 import type { UserDataSource } from '../cloudinit/user-data-source.ts'
 import type { AgentStep, Supervisor } from '../systemd/state.ts'
 import { enableUnit } from '../systemd/unit.ts'
 import { translateButane } from './butane.ts'
-import { formatReportEntry, locateEntry } from './butane-report.ts'
-import { type IgnitionFile, ignitionFiles, listOmissions, storagePaths } from './files.ts'
+import { type ButaneEntry, formatReportEntry, locateEntry } from './butane-report.ts'
+import {
+  type IgnitionFile,
+  ignitionFiles,
+  listOmissions,
+  standInFiles,
+  storagePaths,
+} from './files.ts'
 import { formatIgnitionReport, parseIgnition } from './read.ts'
 
 /** Ignition's syslog identifier. */
@@ -73,8 +79,9 @@ export function runIgnition(
     files,
     started: presetUnits(files),
     ...listOmissions(loaded.config, files),
+    skippedKeys: loaded.skippedKeys,
   })
-  return writeFiles(written, systemd)
+  return writeFiles([...standInFiles(loaded.config, files), ...written], systemd)
 }
 
 const emit = (system: InitSystem, event: ProvisioningEvent): void => system.emit(event)
@@ -146,7 +153,12 @@ function stopBoot(system: InitSystem, reason: string): AgentStep {
 
 /** The result of loading user-data on a machine provisioned by Ignition. */
 type IgnitionConfig =
-  | { readonly kind: 'accepted'; readonly config: TypedStruct; readonly hasWarnings: boolean }
+  | {
+      readonly kind: 'accepted'
+      readonly config: TypedStruct
+      readonly hasWarnings: boolean
+      readonly skippedKeys: readonly SkippedKey[]
+    }
   | {
       readonly kind: 'rejected'
       /** The error lines from Ignition or Butane. Never empty. */
@@ -160,11 +172,19 @@ export function loadIgnitionConfig(text: string): IgnitionConfig {
   return looksLikeIgnition(text) ? loadJsonConfig(text) : loadButaneConfig(text)
 }
 
+/** A skipped key counts as a warning, because it may be a misspelling. */
+function accept(
+  { config, skippedKeys }: { config: TypedStruct; skippedKeys: readonly SkippedKey[] },
+  warnings: readonly ButaneEntry[],
+): IgnitionConfig {
+  const hasWarnings = warnings.length + skippedKeys.length > 0
+  return { kind: 'accepted', config, skippedKeys, hasWarnings }
+}
+
 function loadJsonConfig(text: string): IgnitionConfig {
   const parsed = parseIgnition(text)
   const hasErrors = parsed.kind === 'failed' || parsed.entries.some(({ kind }) => kind === 'error')
-  if (!hasErrors)
-    return { kind: 'accepted', config: parsed.config, hasWarnings: parsed.entries.length > 0 }
+  if (!hasErrors) return accept(parsed, parsed.entries)
   const report = formatIgnitionReport(text, parsed).filter((line) => line.startsWith('error'))
   return { kind: 'rejected', report, line: parseLineNumber(report[0] ?? '') }
 }
@@ -174,8 +194,7 @@ function loadJsonConfig(text: string): IgnitionConfig {
  */
 const loadButaneConfig = memoizeLast((text: string): IgnitionConfig => {
   const { document, entries, result } = translateButane(text)
-  if (result.kind === 'translated')
-    return { kind: 'accepted', config: result.config, hasWarnings: entries.length > 0 }
+  if (result.kind === 'translated') return accept(result, entries)
   const errors = entries.filter(({ kind }) => kind === 'error')
   const report =
     document === undefined ? [] : errors.map((entry) => formatReportEntry(document, entry))

@@ -21,6 +21,7 @@ export interface Translation {
 
 interface TranslationState {
   readonly generation: SchemaGeneration
+  readonly asUpstream: boolean
   readonly entries: ButaneEntry[]
 }
 
@@ -29,8 +30,10 @@ const NO_FILES =
 
 /**
  * Translates Butane-only features: `inline` becomes a data URL and `with_mount_unit` becomes a
- * unit. Local files (`local`, `trees`) are errors, as they are when Butane runs without
- * `--files-dir`.
+ * unit. A local file becomes a remote one, whose content is equally unknown. A local unit, tree or
+ * config is an error, because it decides what the machine runs.
+ *
+ * @param asUpstream - True to reject every local file, as Butane does without `--files-dir`.
  *
  * Source: Butane 0.19.0, base/v0_4/translate.go, ToIgn3_3Unvalidated.
  */
@@ -38,8 +41,9 @@ export function translateToIgnition(
   schema: ButaneStruct,
   document: TypedStruct,
   generation: SchemaGeneration,
+  asUpstream: boolean,
 ): Translation {
-  const state: TranslationState = { generation, entries: [] }
+  const state: TranslationState = { generation, asUpstream, entries: [] }
   const plain = translateStruct(state, { type: schema, struct: document, path: [] })
   const storage = structField(document, 'storage')
   if (structListField(storage, 'trees').length > 0) reportLocalFile(state, ['storage', 'trees', 0])
@@ -65,8 +69,15 @@ function translateStruct(
   for (const field of type.fields) {
     const value = struct.fields.get(field.name)
     if (value === undefined || DROPPED.has(field.name)) continue
-    if (LOCAL.has(field.name) && type.name !== 'Tree') reportLocalFile(state, [...path, field.name])
-    else fields.set(field.name, translateValue(state, field, value, [...path, field.name]))
+    const at = [...path, field.name]
+    if (!LOCAL.has(field.name)) fields.set(field.name, translateValue(state, field, value, at))
+    else if (state.asUpstream || path[0] === 'systemd' || path[1] === 'config')
+      reportLocalFile(state, at)
+    if (field.name === 'local' && value.kind === 'string') {
+      // Like the data URL that Butane writes, this scheme allows no `http_headers`.
+      const source = `tftp://files-dir/${encodeURIComponent(value.value)}`
+      fields.set('source', { kind: 'string', value: source })
+    }
   }
   const inline = struct.fields.get('inline')
   if (type.name === 'Resource' && inline?.kind === 'string') {

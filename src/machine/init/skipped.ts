@@ -4,6 +4,7 @@
 // Each finding names the item of `allow-skipped` that accepts it. A helper unit is one item. A unit
 // that starts etcd is none, because that would hide every later edit: each of its parts is an item.
 
+import { readSetting } from '../../base/text/flag-variable.ts'
 import type { ConfigFilesWritten } from '../cloudinit/event.ts'
 import {
   decompressUserData,
@@ -67,7 +68,7 @@ const FOR_LAUNCHER =
 
 /** Examines a machine that has just applied user-data. */
 export function findSkipped(machine: ConfigFilesWritten): readonly Skipped[] {
-  const { files } = machine
+  const { files, omitted } = machine
   const { text } = decompressUserData(machine.userData)
   const format = findUnsupportedFormat(text)
   if (format !== undefined) {
@@ -85,7 +86,10 @@ export function findSkipped(machine: ConfigFilesWritten): readonly Skipped[] {
   // Any unit may be the one that writes a required file.
   const lacksFile = etcdUnits
     .flatMap(({ environmentFiles }) => environmentFiles)
-    .some((path) => !path.startsWith('-') && !files.has(path) && !isStockFile(path))
+    .some(
+      (path) =>
+        !path.startsWith('-') && !files.has(path) && !omitted.includes(path) && !isStockFile(path),
+    )
   const related = listDependencies([...etcdUnits, ...(lacksFile ? started : [])], units, files)
   const others = units.filter(({ name }) => related.every((unit) => unit.name !== name))
   const interferes = matchInterference(etcdUnits, files)
@@ -111,11 +115,11 @@ export function findSkipped(machine: ConfigFilesWritten): readonly Skipped[] {
     .filter((name) => FIREWALL_UNIT.test(name) && units.every((unit) => unit.name !== name))
     .map((name) => ({ item: name, what: name, fix: 'Use `network.firewall` in its place' }))
   const ofFiles = [...examineFiles(machine, related, hasEtcd), ...ofFirewall].map((one) => {
-    const name = one.item.slice(one.item.lastIndexOf('/') + 1)
-    const line = text
-      .split('\n')
-      .findIndex((entry) => /(path|name|source)"?:/.test(entry) && entry.includes(name))
-    return { ...one, line: line + 1 }
+    const findLine = (name: string) =>
+      text
+        .split('\n')
+        .findIndex((entry) => /(path|name|source)"?:/.test(entry) && entry.includes(name)) + 1
+    return { ...one, line: findLine(one.item) || findLine(baseName(one.item)) }
   })
   const ofDataDirs = listDataDirs(etcdUnits, files).flatMap((directory) => {
     const line = text.split('\n').findIndex((entry) => listPaths(entry).includes(directory)) + 1
@@ -127,7 +131,13 @@ export function findSkipped(machine: ConfigFilesWritten): readonly Skipped[] {
     fix: FOR_HELPER,
     line,
   }))
-  return [...ofKeys, ...ofUnits, ...ofFiles, ...ofDataDirs].map((one) => ({
+  const ofSchema = machine.skippedKeys.map(({ key, line }) => ({
+    item: key,
+    what: `the key ${key}`,
+    fix: 'Check its spelling, or remove it',
+    line,
+  }))
+  return [...ofKeys, ...ofSchema, ...ofUnits, ...ofFiles, ...ofDataDirs].map((one) => ({
     ...one,
     isBesideEtcd: hasEtcd,
   }))
@@ -144,7 +154,7 @@ export function examineDataDir(directory: string): readonly Omission[] {
 /** Returns the unit that a timer or a path unit starts, given its file. */
 function findTriggeredUnit(path: string, content: string): string | undefined {
   if (!/\.(timer|path)$/.test(path) || content === '') return undefined
-  const name = path.slice(path.lastIndexOf('/') + 1)
+  const name = baseName(path)
   return /^\s*Unit=(\S+)/m.exec(content)?.[1] ?? name.replace(/\w+$/, 'service')
 }
 
@@ -242,7 +252,7 @@ function examine(
 
 /** Finds the files that are not written or have no effect, such as remote files, mounts and timers. */
 function examineFiles(
-  { files, omitted, configs }: ConfigFilesWritten,
+  { files, omitted, configs, started }: ConfigFilesWritten,
   related: Units,
   hasEtcd: boolean,
 ): readonly Omission[] {
@@ -250,14 +260,23 @@ function examineFiles(
     .flatMap((unit) => listAssignments(unit, files))
     // A downloaded program is judged as a command.
     .map(({ key, value }) => (key.startsWith('Exec') ? value.replace(/^\S+/, '') : value))
-    .flatMap((value) => [...listPaths(value), ...value.split(' ').map(toUnitPath)])
+    .flatMap((value) => [
+      ...listPaths(value),
+      ...value.split(' ').map(toUnitPath),
+      ...(value.includes('%H') ? ['/etc/hostname'] : []),
+    ])
   const dataDirs = listDataDirs(related, files)
   const isRelated = (name: string) => related.some((unit) => unit.name === name)
+  // Only the names are compared, because a container may see a file in another directory.
+  const settingFiles = related.flatMap((unit) => listSettingFiles(unit, files)).map(baseName)
   const needed = omitted.filter(
     (path) =>
       (!hasEtcd && /etcd|\.(sh|service)$/.test(path)) ||
       path.split('/').some((name) => isRelated(name.replace(/\.(d|wants|requires)$/, ''))) ||
-      [...named, ...dataDirs].some((one) => isWithin(one, path)),
+      [...named, ...dataDirs].some((one) => isWithin(one, path)) ||
+      related.some((unit) => unit.environmentFiles.some((one) => one.replace(/^-/, '') === path)) ||
+      settingFiles.includes(baseName(path)) ||
+      started.some((name) => path === toUnitPath(name)),
   )
   const findFix = (path: string, content: string): string | undefined => {
     if (path.endsWith('.mount') || path === '/etc/fstab') {
@@ -277,16 +296,17 @@ function examineFiles(
     // A Kubernetes manifest, a Compose file or a Quadlet.
     return !hasEtcd && /\bimage"?[=:].*etcd/i.test(content) ? FOR_LAUNCHER : undefined
   }
-  // An omitted path is a link, or a remote or appended file. If it is used as a directory, it is a link.
+  // An omitted path is a link, or a remote, local or appended file. If it is used as a directory, it is a link.
   const isDirectory = (path: string) =>
     dataDirs.includes(path) || [...named, ...dataDirs].some((one) => one.startsWith(`${path}/`))
   return [
-    ...[...configs, ...needed].map((path) => ({
+    ...configs.map((item) => ({ item, what: item, fix: 'Copy its entries into this config' })),
+    ...needed.map((path) => ({
       item: path,
       what: path,
       fix: isDirectory(path)
         ? 'Remove the link, and use the directory that it points to'
-        : 'Write it inline, without a remote source, a link or "append"',
+        : 'Write it inline, without a remote or local source, a link or "append"',
     })),
     ...[...files].flatMap(([path, content]) => {
       const fix = findFix(path, content)
@@ -294,6 +314,23 @@ function examineFiles(
     }),
   ]
 }
+
+/**
+ * Returns the values of the settings of a unit's etcd that name a file, such as `--config-file`,
+ * wherever they are set and with their variables expanded.
+ */
+function listSettingFiles(unit: UnitDefinition, files: Files): readonly string[] {
+  const texts = listUnitEtcds(unit, files).flatMap(({ args, env }) => [
+    ...listMainCommands(unit, files).map((command) => command.args.join(' ')),
+    args.join(' '),
+    ...[...env].map((variable) => variable.join('=')),
+    files.get(readSetting('config-file', args, env) ?? '') ?? '',
+  ])
+  const settings = texts.join('\n').matchAll(/[-_]file["':= ]+([^\s"',}]+)/gi)
+  return [...settings].map(([, path = '']) => path)
+}
+
+const baseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
 
 const toUnitPath = (name: string): string => `/etc/systemd/system/${name}`
 

@@ -89,8 +89,9 @@ const REPORT_MAPPINGS: readonly ReportMapping[] = [
   {
     pattern: /^local file paths/,
     code: 'LOCAL_FILE',
-    message: 'etcdsim does not read local files referenced by a Butane config.',
-    hint: 'Put the file content under "inline" or "contents".',
+    message:
+      'etcdsim does not read local units, trees or configs. Run `butane --files-dir DIR` first.',
+    hint: 'Use the Ignition file that it prints as the user-data.',
   },
   {
     pattern: /^path conflicts with systemd/,

@@ -1,6 +1,6 @@
 import { stringField, structField, structListField, type TypedStruct } from '../cloudinit/decode.ts'
 import type { ButanePath } from '../ignition/butane-report.ts'
-import { ignitionFiles, rootPath, UNIT_DIRECTORY } from '../ignition/files.ts'
+import { ignitionFiles, listOmissions, rootPath, UNIT_DIRECTORY } from '../ignition/files.ts'
 import { loadUnit, type UnitDefinition } from '../systemd/unit.ts'
 import { parseUnitFile } from '../systemd/unit-file.ts'
 import { type EtcdLintOptions, lintEtcdCommands } from './etcd-command.ts'
@@ -17,12 +17,15 @@ export function lintButaneUnits(
 ): readonly UnitIssue[] {
   const units = structListField(structField(config, 'systemd'), 'units')
   const files = new Map(ignitionFiles(config).map(({ path, content }) => [path, content]))
+  const { omitted } = listOmissions(config, files)
   const unitIssues = units.flatMap((unit, position) => {
     const name = stringField(unit, 'name')
     // Only the sections of service units are known to the parser.
     if (!name.endsWith('.service')) return []
     const path = ['systemd', 'units', position]
-    const definition = loadUnit(name, files, SPECIFIERS)
+    // A drop-in with unknown content may supply what the unit lacks.
+    const isComplete = omitted.every((file) => !file.includes(`/${name}.d/`))
+    const definition = isComplete ? loadUnit(name, files, SPECIFIERS) : undefined
     const issues = unitContents(unit, path).flatMap(({ text, at }) => lintUnitContent(text, at))
     return [...issues, ...(definition === undefined ? [] : lintMergedUnit(definition, path))]
   })

@@ -36,7 +36,6 @@ import { reportEntryToIssue } from './butane-entries.ts'
 import { lintButaneUnits } from './butane-units.ts'
 import type { EtcdLintOptions } from './etcd-command.ts'
 import { sortAndDedupeIssues } from './issues.ts'
-import { lintWarning } from './messages.ts'
 import { explainYamlError } from './parse-errors.ts'
 import { repairYaml } from './repair-yaml.ts'
 import type { UnitIssue } from './unit-issue.ts'
@@ -52,7 +51,7 @@ const TOP: YamlMark = { index: 0, line: 0, column: 0 }
  * WRONG_TYPE, DUPLICATE_KEY, UNKNOWN_KEY, EMPTY_SECTION, DUPLICATE_ENTRY, UNIT_SUFFIX,
  * DROP_IN_SUFFIX, UNIT_TEXT, NO_INSTALL_SECTION, PATH, MODE, TWO_SOURCES, LOCAL_FILE,
  * UNIT_PATH_CONFLICT, INVALID_CONFIG, IGNORED_LINE, TOKEN_PLACEHOLDER, SPACE_AFTER_BACKSLASH,
- * UNIT_LOAD_FAILED, UNKNOWN_FLAG, IGNORED_VARIABLE, NOT_CHECKED and CONTAINER_LINUX_CONFIG. The
+ * UNIT_LOAD_FAILED, UNKNOWN_FLAG, IGNORED_VARIABLE and CONTAINER_LINUX_CONFIG. The
  * last is always the only issue.
  */
 export function lintButane(file: string, text: string, options: EtcdLintOptions = {}): Issue[] {
@@ -118,7 +117,7 @@ const FALLBACK: ButaneTranslator = {
   packages: ['v1_1', 'v0_5'],
 }
 
-/** Returns undefined for a version without a schema, which no other schema can stand in for. */
+/** Returns undefined for a well-formed version without a schema, which no other schema can stand in for. */
 function selectTranslator(
   context: ButaneLintContext,
   common: TypedStruct | undefined,
@@ -130,12 +129,6 @@ function selectTranslator(
   if (found !== undefined) return found
   const given = variant === '' ? 'is missing' : `"${variant}" is not supported`
   const isVariant = findTranslator(variant, '1.0.0') !== undefined
-  if (isVariant && /^\d+\.\d+\.\d+$/.test(version)) {
-    const known = `the versions up to ${findNewestVersion(variant)}`
-    const data = { format: `Butane ${variant}`, version, known }
-    reportAt(context, findMark(context, ['version']), lintWarning('NOT_CHECKED', data))
-    return undefined
-  }
   reportAt(context, findMark(context, [isVariant ? 'version' : 'variant']), {
     severity: 'error',
     code: isVariant ? 'VERSION' : 'VARIANT',
@@ -146,7 +139,7 @@ function selectTranslator(
       ? `The newest that it knows is ${findNewestVersion(variant)}. Write "version: ${findNewestVersion(variant)}" if the config needs nothing newer.`
       : 'Write "variant: flatcar".',
   })
-  return FALLBACK
+  return isVariant && /^\d+\.\d+\.\d+/.test(version) ? undefined : FALLBACK
 }
 
 const yamlIssue = (message: string): IssueText => ({

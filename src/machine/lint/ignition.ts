@@ -14,15 +14,15 @@ import { lintWarning } from './messages.ts'
 /**
  * Lints an Ignition config and returns the issues in file order.
  *
- * Codes have the prefix IGNITION_. They are JSON, NOT_CHECKED, UNKNOWN_KEY, and the codes of `lintButane` for
+ * Codes have the prefix IGNITION_. They are JSON, VERSION, UNKNOWN_KEY, and the codes of `lintButane` for
  * values and units.
  */
 export function lintIgnition(file: string, text: string, options: EtcdLintOptions): Issue[] {
   const source = createSourceText(file, text)
   const version = findVersionWithoutSchema(text)
   if (version !== undefined) {
-    const data = { format: 'Ignition', version, known: formatNameList(SCHEMA_VERSIONS) }
-    return [ignitionIssueAt(source, 0, lintWarning('NOT_CHECKED', data))]
+    const at = Math.max(0, text.search(/"(ignitionV|v)ersion"/))
+    return [ignitionIssueAt(source, at, versionIssue(version))]
   }
   const parsed = parseIgnition(text)
   if (parsed.kind === 'failed')
@@ -44,6 +44,13 @@ export function lintIgnition(file: string, text: string, options: EtcdLintOption
 function ignitionIssueAt(source: SourceText, at: number, text: IssueText): Issue {
   return issueAt(source, locationAt(source, at), { ...text, code: `IGNITION_${text.code}` })
 }
+
+const versionIssue = (version: string): IssueText => ({
+  severity: 'error',
+  code: 'VERSION',
+  message: `etcdsim does not know the Ignition version "${version}".`,
+  hint: `It knows ${formatNameList(SCHEMA_VERSIONS)}. Write the config for one of them.`,
+})
 
 const parseIssue = (problem: string): IssueText => ({
   severity: 'error',

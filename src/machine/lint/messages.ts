@@ -140,11 +140,6 @@ const otherVersionHint = (versions: string, isWrapper: boolean): string =>
 
 /** The wording of each rule. The parameter is the type of the rule's `Issue.data`. */
 const RULES = {
-  NOT_CHECKED: (data: { format: string; version: string; known: string }) => ({
-    message: `This file is not checked, because etcdsim has no schema for ${data.format} ${data.version}.`,
-    hint: `It has schemas for ${data.known}.`,
-  }),
-
   // Keys and values.
   ROOT: (data: { found: 'list' | 'text' }) => ({
     message: `The document is a ${data.found === 'list' ? 'list' : 'string'}, not a map, so none of it is applied.`,

@@ -59,19 +59,19 @@ test.each([
   expect(codesOf(text)).toEqual([code])
 })
 
-test.each(['2.5.0', '3.5.0'])('says that Ignition %s is not checked', (version) => {
+test.each(['2.5.0', '3.7.0'])('says only that Ignition %s is unknown', (version) => {
   const files = [{ filesystem: 'root', path: '/etc/motd', contents: { source: 'data:,hi' } }]
 
   expect(
     lintDocument('a', JSON.stringify({ ignition: { version }, storage: { files } })),
   ).toMatchObject([
     {
-      severity: 'warning',
-      message: `This file is not checked, because etcdsim has no schema for Ignition ${version}.`,
+      severity: 'error',
+      message: `etcdsim does not know the Ignition version "${version}".`,
     },
   ])
 })
 
 test('does not check a newer Butane version against an older schema', () => {
-  expect(codesOf('variant: fcos\nversion: 1.6.0\nfuture: 1\n')).toEqual(['BUTANE_NOT_CHECKED'])
+  expect(codesOf('variant: fcos\nversion: 1.8.0\nfuture: 1\n')).toEqual(['BUTANE_VERSION'])
 })
