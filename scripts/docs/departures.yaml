@@ -42,9 +42,9 @@ Membership and bootstrap:
     evidence: source
   etcd-2:
     direction: safer
-    when: A unit runs `etcd2`, or an image of etcd 2
-    etcd: Has the Raft, the defaults and the bugs of etcd 2
-    simulator: Runs 3.4 with the v2 API, and warns
+    when: A unit runs `etcd2`, or an image of etcd 2.0 to 3.3
+    etcd: Has the Raft, the defaults and the bugs of that release
+    simulator: Runs 3.4 with the v2 API, lets a flag override its variable, and warns
     evidence: source
   discovery-service-timeouts:
     direction: safer

@@ -145,10 +145,32 @@ export function requireEtcdVersion(text: string): EtcdVersion {
   )
 }
 
+/** Returns the numbers at the start of a release or an image tag: 3, 5 and 16 for `v3.5.16-arm64`. */
+const numbersOf = (release: string): readonly number[] =>
+  /^v?(\d+(\.\d+)*)/.exec(release)?.[1]?.split('.').map(Number) ?? []
+
+/** Whether a release has a higher number than another. `3.4` is not higher than `3.4.23`. */
+export function isNewer(release: string, other: string): boolean {
+  const [numbers, others] = [numbersOf(release), numbersOf(other)]
+  const at = numbers.findIndex((number, position) => number !== others[position])
+  return at >= 0 && (numbers[at] ?? 0) > (others[at] ?? -1)
+}
+
 /**
- * Departure: etcd 2 is simulated by etcd 3.4 with the v2 API. See `etcd-2` in docs/fidelity.md.
+ * Returns the simulated version that runs in place of a release or an image tag, or undefined if
+ * that names no minor version, as `latest` does.
+ *
+ * Departure: etcd 2.0 to 3.3 is simulated by etcd 3.4. See `etcd-2` in docs/fidelity.md.
  */
-export const ETCD2_VERSION: EtcdVersion = '3.4'
+export function findNearestVersion(release: string): EtcdVersion | undefined {
+  const [major, minor] = numbersOf(release)
+  if (minor === undefined) return undefined
+  if (major === 0) return '0.4'
+  return V3_VERSIONS.find((one) => !isNewer(`${major}.${minor}`, one)) ?? V3_VERSIONS.at(-1)
+}
+
+/** The last release of etcd 2, which CoreOS shipped as `etcd2`. */
+export const ETCD2_RELEASE = '2.3.8'
 
 /** Returns true for an executable that runs etcd. Its name is also the source of etcd's journal lines. */
 export const isEtcdExecutable = (name: string): boolean =>

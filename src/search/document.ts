@@ -61,10 +61,10 @@ export function documentFromText(written: string, options: ParseOptions): Scenar
     edits: [],
     files: new Map(),
   }
-  return edit(
-    document,
-    options.etcdVersion === undefined ? [] : [set(['etcd-version'], etcdVersion)],
-  )
+  // An edit may remove the user-data that implies the version.
+  const isImplied = !('etcd-version' in input) && JSON.stringify(input).includes('"user-data":')
+  const needsVersion = isImplied || options.etcdVersion !== undefined
+  return edit(document, needsVersion ? [set(['etcd-version'], etcdVersion)] : [])
 }
 
 export function documentFromScenario(resolved: Scenario): ScenarioDocument {

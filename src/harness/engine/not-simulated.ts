@@ -4,7 +4,7 @@
 import { capitalize } from '../../base/text/capitalize.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
-import { ETCD2_VERSION } from '../../base/version.ts'
+import { ETCD2_RELEASE, findNearestVersion } from '../../base/version.ts'
 import type { EtcdTransientEvent } from '../../etcd/shared/event.ts'
 import type { ConfigFilesWritten } from '../../machine/cloudinit/event.ts'
 import type { Omission } from '../../machine/init/omission.ts'
@@ -18,7 +18,7 @@ import type { RunWarning } from './failure.ts'
 const ETCD2: Omission = {
   item: 'etcd2',
   what: 'etcd 2',
-  fix: `etcd ${ETCD2_VERSION} runs instead, with the v2 API enabled. Replace it and its settings with a service whose ExecStart= is /usr/bin/etcd, and set "etcd-version"`,
+  fix: `etcd ${findNearestVersion(ETCD2_RELEASE)} runs instead, with the v2 API enabled. Replace it and its settings with a service whose ExecStart= is /usr/bin/etcd, and set "etcd-version"`,
 }
 
 const HOSTS: Omission = {

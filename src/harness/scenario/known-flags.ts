@@ -1,6 +1,12 @@
 // The flags that the linter accepts for a release of etcd, including releases that are not simulated.
 
-import { capabilitiesOf, hasV3Api, parseEtcdVersion, V3_VERSIONS } from '../../base/version.ts'
+import {
+  capabilitiesOf,
+  hasV3Api,
+  isNewer,
+  parseEtcdVersion,
+  V3_VERSIONS,
+} from '../../base/version.ts'
 import { ALL_FLAGS, describeFlagVersions, flagsOf } from '../../etcd/server/options/flag-table.ts'
 import { DEPRECATED_FLAGS, FLAGS as FLAGS_0_4 } from '../../etcd/v04/options/flag-table.ts'
 import type { KnownFlags } from '../../machine/lint/etcd-command.ts'
@@ -40,16 +46,6 @@ const ANY_VERSION: KnownFlags = {
   takesValue,
   describeVersions: () => undefined,
 }
-
-/** Whether a release has a higher number than another. `3.4` is not higher than `3.4.23`. */
-function isNewer(release: string, other: string): boolean {
-  const [numbers, others] = [numbersOf(release), numbersOf(other)]
-  const at = numbers.findIndex((number, position) => number !== others[position])
-  return at >= 0 && (numbers[at] ?? 0) > (others[at] ?? -1)
-}
-
-const numbersOf = (release: string): readonly number[] =>
-  /^v?(\d+(\.\d+)*)/.exec(release)?.[1]?.split('.').map(Number) ?? []
 
 /**
  * Returns the flags of a release such as `v3.5.16`, or those of all versions if it is unknown or

@@ -1,8 +1,10 @@
 import type { Issue } from '../../base/errors.ts'
 import { SimError } from '../../base/errors.ts'
-import type { EtcdVersion } from '../../base/version.ts'
+import { DEFAULT_ETCD_VERSION, type EtcdVersion } from '../../base/version.ts'
+import { findConflictingFlags } from '../../etcd/server/options/config.ts'
 import type { Datasource } from '../../machine/cloudinit/datasource.ts'
 import { findContainerLinuxSection, isButane } from '../../machine/cloudinit/user-data.ts'
+import { readSetup } from '../../machine/init/setup.ts'
 import { lintButane } from '../../machine/lint/butane.ts'
 import { lintUserData } from '../../machine/lint/lint.ts'
 import { findKnownFlags } from './known-flags.ts'
@@ -15,7 +17,7 @@ export interface LintDocumentOptions {
   readonly read?: (file: string) => string | undefined
   /** The datasource whose addresses are substituted for variables in user-data. */
   readonly datasource?: Datasource
-  /** The version of the machine that boots with the user-data, if it is known. */
+  /** The version of the machine that boots with the user-data. Default: as in a run. */
   readonly etcdVersion?: EtcdVersion
 }
 
@@ -52,13 +54,13 @@ export function lintDocument(
 ): readonly Issue[] {
   const { read, datasource, etcdVersion } = options
   const kind = detectDocumentKind(raw)
-  const etcd = {
-    findFlags: findKnownFlags,
-    etcdVersion,
-    wrapperVersion: FLATCAR_ETCD_VERSION,
-  } as const
-  if (kind === 'butane') return lintButane(file, raw, etcd)
-  if (kind === 'user-data') {
+  if (kind !== 'scenario') {
+    const etcd = {
+      findFlags: findKnownFlags,
+      findConflicts: findConflictingFlags,
+      etcdVersion: etcdVersion ?? readSetup(raw).etcdVersion ?? DEFAULT_ETCD_VERSION,
+    }
+    if (kind === 'butane') return lintButane(file, raw, etcd)
     return lintUserData(file, raw, datasource === undefined ? etcd : { ...etcd, datasource })
   }
   try {
@@ -73,6 +75,3 @@ export function lintDocument(
     return error.issues
   }
 }
-
-/** The version that Flatcar's etcd-member.service runs unless ETCD_IMAGE_TAG says otherwise. */
-export const FLATCAR_ETCD_VERSION = '3.5'

@@ -564,7 +564,7 @@ export const scenarioSchema = z.strictObject({
   'etcd-version': etcdVersionSchema
     .optional()
     .describe(
-      `One of ${ETCD_VERSIONS.join(', ')}. A patch release, such as 3.5.16, runs as the simulated one. Default: ${DEFAULT_ETCD_VERSION}, or 0.4 if \`cluster.user-data\` is a cloud-config with a \`coreos.etcd\` section, or 3.4 with \`coreos.etcd2\`.`,
+      `One of ${ETCD_VERSIONS.join(', ')}. A patch release, such as 3.5.16, runs as the simulated one. Default: the version that the user-data of the machines implies, or else ${DEFAULT_ETCD_VERSION}.`,
     ),
   seed: stringSchema.optional().describe('Each seed gives a different run. Default: 1.'),
   'fixed-seed': z

@@ -6,10 +6,17 @@ import { isWithin } from './paths.ts'
 
 export type Option = readonly [name: string, value: string]
 
+/** The options that are simulated, that `toContainer` examines, or that etcd does not notice. */
+export const KNOWN_OPTION =
+  /^(-[eilptuv]|--(name|rm|replace|interactive|tty|init|privileged|user|label|pull|ulimit|log-\w+|(set-)?env(-file)?|net(work)?|publish|volume|mount|entrypoint|exec|uuid-file-save|insecure-options|trust-keys-from-https))$/
+
 const LONG_SWITCH =
-  /^--(detach|interactive|tty|rm|privileged|publish-all|init|read-only|replace|inherit-env|no-overlay|trust-keys-from-https)$/
+  /^--(detach|interactive|tty|rmi?|privileged|publish-all|init|read-only(-tmpfs)?|replace|quiet|no-[\w-]+|oom-kill-disable|sig-proxy|disable-content-trust|tls-verify|env-host|http-proxy|inherit-env|trust-keys-from-https)$/
 /** Short switches, then perhaps one short option with its value attached: `-it`, `-dp`, `-p80:80`. */
-const SHORT_OPTIONS = /^-([ditP]*)(?:(\w)=?(.*))?$/s
+const SHORT_OPTIONS = /^-([diqtP]*)(?:(?![diqtP])(\w)=?(.*))?$/s
+/** Another option, or a name that can only be an image of etcd: it has a repository or a version. */
+const OPTION_OR_IMAGE =
+  /^(-\D|etcd:v\d|(docker:\/\/)?\w[\w.-]*(:\d+)?\/([\w.-]+\/)*etcd(:\w[\w.-]*)?(@\S+)?$)/
 
 /** Splits the words after `run` into options, and the image with its arguments. */
 export function parseOptions(args: readonly string[]): {
@@ -18,17 +25,22 @@ export function parseOptions(args: readonly string[]): {
 } {
   const options: Option[] = []
   const rest = [...args]
+  // An unknown option may be a switch, so it takes the next word only if that can be a value.
+  const takeValue = (name: string): string =>
+    LONG_SWITCH.test(name) || (!KNOWN_OPTION.test(name) && OPTION_OR_IMAGE.test(rest[0] ?? ''))
+      ? ''
+      : (rest.shift() ?? '')
   while (rest[0]?.startsWith('-') === true && rest[0] !== '--') {
     const word = rest.shift() ?? ''
     const short = SHORT_OPTIONS.exec(word)
     if (short === null) {
-      const [, name = word, value] = /^(--[^=]+)=(.*)$/s.exec(word) ?? []
-      options.push([name, value ?? (LONG_SWITCH.test(name) ? '' : (rest.shift() ?? ''))])
+      const [, name = word, value] = /^([^=]+)=(.*)$/s.exec(word) ?? []
+      options.push([name, value ?? takeValue(name)])
       continue
     }
     const [, switches = '', letter, value] = short
     for (const one of switches) options.push([`-${one}`, ''])
-    if (letter !== undefined) options.push([`-${letter}`, value || (rest.shift() ?? '')])
+    if (letter !== undefined) options.push([`-${letter}`, value || takeValue(`-${letter}`)])
   }
   return { options, rest }
 }

@@ -5,6 +5,7 @@ import { type Command, type CommandLine, expandCommand } from '../systemd/comman
 import { parseEnvironmentFile } from '../systemd/environment-file.ts'
 import {
   findVolume,
+  KNOWN_OPTION,
   listPublishedPorts,
   listVolumes,
   type Option,
@@ -47,7 +48,7 @@ const FOLLOW_SUBCOMMANDS: ReadonlySet<string> = new Set(['logs', 'attach', 'wait
  * Matches etcd images, e.g. "quay.io/coreos/etcd:v2.0.8", "bitnami/etcd:latest" or
  * "docker://gcr.io/etcd-development/etcd".
  */
-const ETCD_IMAGE = /(?:^|\/)etcd(?::(?:v(?=\d))?(\w[\w.-]*))?(?:@\S+)?$/
+export const ETCD_IMAGE = /(?:^|\/)etcd(?::(?:v(?=\d))?(\w[\w.-]*))?(?:@\S+)?$/
 
 /** Besides etcd, its image has etcdctl, etcdutl and (in older releases) a shell. */
 const OTHER_PROGRAM = /(?:^|\/)(?:\w*sh|etcd[cu]tl)$/
@@ -113,17 +114,18 @@ function unwrapFollowedContainer(
 }
 
 function unwrapRkt({ args, path }: Command, files: Files): EtcdContainer | undefined {
-  const image = args.map((arg) => ETCD_IMAGE.exec(arg)).find((match) => match !== null)
+  const { rest } = parseOptions(args.slice(1))
+  const image = rest.map((arg) => ETCD_IMAGE.exec(arg)).find((match) => match !== null)
   if (image === undefined) return undefined
+  // rkt takes options on both sides of the image.
+  const { options } = parseOptions(args.slice(1).filter((arg) => arg !== image.input))
   const environment = new Map<string, string>()
-  for (const [option, value] of parseOptions(args.slice(1)).options) {
+  for (const [option, value] of options) {
     if (option === '--set-env-file') addFile(environment, files.get(value))
     if (option === '--set-env') addVariable(environment, value)
   }
   const begin = args.indexOf('--')
   const words = begin < 0 ? [] : args.slice(begin + 1).filter((arg) => arg !== '---')
-  // rkt takes options on both sides of the image.
-  const { options } = parseOptions(args.slice(1).filter((arg) => arg !== image.input))
   if (valuesOf(options, '--exec').some((program) => OTHER_PROGRAM.test(program))) return undefined
   return toContainer({ path, image, words, environment, options }, files, false)
 }
@@ -186,10 +188,6 @@ export function readEffectiveSetting(
   const value: unknown = Object(toPlainValue(document))[flag]
   return typeof value === 'string' ? value : undefined
 }
-
-/** The options that are simulated, that `toContainer` examines, or that etcd does not notice. */
-const KNOWN_OPTION =
-  /^(-[eilptuv]|--(name|rm|replace|interactive|tty|init|privileged|user|label|pull|ulimit|log-\w+|(set-)?env(-file)?|net(work)?|publish|volume|mount|entrypoint|exec|uuid-file-save|insecure-options|trust-keys-from-https))$/
 
 const OWN_NETWORK: Omission = {
   item: '--network',

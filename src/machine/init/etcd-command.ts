@@ -1,15 +1,17 @@
 // The one definition of the commands that run etcd. Whichever it is, the program is called "etcd".
 
+import { flagOfArgument, variableOf } from '../../base/text/flag-variable.ts'
 import {
-  ETCD2_VERSION,
+  ETCD2_RELEASE,
   type EtcdVersion,
+  findNearestVersion,
   isEtcdExecutable,
-  parseEtcdVersion,
+  isNewer,
 } from '../../base/version.ts'
 import type { StartOptions } from '../../sim/host/program.ts'
 import type { Command } from '../systemd/commands.ts'
 import type { UnitDefinition } from '../systemd/unit.ts'
-import { isDetached, unwrapEtcdContainer } from './container.ts'
+import { ETCD_IMAGE, isDetached, unwrapEtcdContainer } from './container.ts'
 
 /** The settings that etcd receives from a command. */
 export interface EtcdCommand extends StartOptions {
@@ -25,7 +27,7 @@ export interface EtcdCommand extends StartOptions {
 /**
  * Returns undefined if a unit's command runs no etcd.
  *
- * Departure: etcd 2 is simulated by etcd 3.4 with the v2 API enabled.
+ * Departure: etcd 2.0 to 3.3 is simulated by etcd 3.4 with the v2 API enabled.
  * See `etcd-2` in docs/fidelity.md.
  */
 export function toEtcdCommand(
@@ -40,16 +42,26 @@ export function toEtcdCommand(
   if (!isEtcdExecutable(executable)) return undefined
   const env = new Map(environment)
   const etcd = { executable, args, env, files: new Map(files), launcher: container?.launcher }
-  if (executable === 'etcd2') {
-    env.set('ETCD_ENABLE_V2', 'true')
-    return { ...etcd, etcdVersion: ETCD2_VERSION }
-  }
-  const imageTag = executable === 'etcd-wrapper' ? env.get('ETCD_IMAGE_TAG') : container?.imageTag
+  const imageTag = executable === 'etcd-wrapper' ? readWrapperTag(env) : container?.imageTag
   if (executable === 'etcd-wrapper') {
     // The wrapper unsets ETCD_NAME if a name flag is given, because etcd rejects having both, and
     // mounts the data directory at /var/lib/etcd. Source: Flatcar, etcd-wrapper.
     if (args.some((arg) => /^-?-name/.test(arg))) env.delete('ETCD_NAME')
     env.set('ETCD_DATA_DIR', '/var/lib/etcd')
   }
-  return { ...etcd, imageTag, etcdVersion: parseEtcdVersion(imageTag ?? '') }
+  const release = executable === 'etcd2' ? ETCD2_RELEASE : (imageTag ?? '')
+  const etcdVersion = findNearestVersion(release)
+  if (etcdVersion === '3.4' && isNewer(etcdVersion, release)) {
+    // Older releases serve the v2 API by default, and let a flag override its variable.
+    // Source: etcd, CHANGELOG-3.4.md, "Breaking Changes".
+    if (!env.has('ETCD_ENABLE_V2')) env.set('ETCD_ENABLE_V2', 'true')
+    for (const arg of args) env.delete(variableOf(flagOfArgument(arg)))
+  }
+  return { ...etcd, imageTag: executable === 'etcd2' ? undefined : imageTag, etcdVersion }
+}
+
+/** ETCD_IMAGE names the whole image, and so overrides the tag. Source: Flatcar, etcd-wrapper. */
+function readWrapperTag(env: ReadonlyMap<string, string>): string | undefined {
+  const image = env.get('ETCD_IMAGE')
+  return image ? (ETCD_IMAGE.exec(image)?.[1] ?? 'latest') : env.get('ETCD_IMAGE_TAG')
 }

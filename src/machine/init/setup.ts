@@ -1,19 +1,41 @@
 // Finds out, without a boot, whether and how user-data sets a machine up to run etcd.
 
 import { memoize } from '../../base/memoize.ts'
-import { isEtcdExecutable } from '../../base/version.ts'
+import { readSetting } from '../../base/text/flag-variable.ts'
+import {
+  DEFAULT_ETCD_VERSION,
+  ETCD2_RELEASE,
+  type EtcdVersion,
+  findNearestVersion,
+  hasV3Api,
+  isEtcdExecutable,
+} from '../../base/version.ts'
 import { applyUserData } from '../cloudinit/apply-user-data.ts'
-import { isForIgnition } from '../cloudinit/user-data.ts'
+import { parseCloudConfig } from '../cloudinit/cloud-config.ts'
+import { decompressUserData, isForIgnition } from '../cloudinit/user-data.ts'
 import { validateUserData } from '../cloudinit/validate.ts'
 import { ignitionFiles } from '../ignition/files.ts'
 import { loadIgnitionConfig, presetUnits } from '../ignition/run.ts'
 import { type Command, expandCommand } from '../systemd/commands.ts'
-import { listConfiguredUnits, loadUnit, type UnitDefinition } from '../systemd/unit.ts'
+import { SHIPPED_UNITS } from '../systemd/shipped-units.ts'
+import {
+  listConfiguredUnits,
+  listUnitFiles,
+  loadUnit,
+  type UnitDefinition,
+} from '../systemd/unit.ts'
 import { type EtcdCommand, toEtcdCommand } from './etcd-command.ts'
 import { WRAPPERS } from './omission.ts'
 
 interface Setup {
   readonly commands: readonly EtcdCommand[]
+  /** The files that the user-data writes, by path. */
+  readonly files: Files
+  /**
+   * The version for which the user-data is written, which is that of a machine unless the scenario
+   * names one. Undefined if it starts no etcd, or one that could have any version.
+   */
+  readonly etcdVersion: EtcdVersion | undefined
   /**
    * True if the machine may be meant to run etcd although no command does: its user-data has errors
    * and sets up no unit, or starts etcd through a shell or a wrapper, which is not simulated.
@@ -41,8 +63,55 @@ export const readSetup = memoize((userData: string): Setup => {
   const units = loadUnits(names, files)
   const commands = units.flatMap((unit) => listUnitEtcds(unit, files))
   const hasWrapper = units.some((unit) => listMainCommands(unit, files).some(startsEtcdIndirectly))
-  return { commands, isUnclear: hasWrapper || (hasErrors && names.length === 0) }
+  const isUnclear = hasWrapper || (hasErrors && names.length === 0)
+  // A unit that starts outweighs one that is only configured.
+  const active = loadUnits(started, files).filter((unit) => listUnitEtcds(unit, files).length > 0)
+  const etcdVersion = inferVersion(userData, active.length > 0 ? active : units, files)
+  return { commands, files, etcdVersion, isUnclear }
 })
+
+/** etcd 0.4 has none of these, and other machines cannot reach a later version without one. */
+const V3_SETTINGS = ['listen-client-urls', 'listen-peer-urls', 'config-file']
+
+function inferVersion(
+  userData: string,
+  units: readonly UnitDefinition[],
+  files: Files,
+): EtcdVersion | undefined {
+  const { text } = decompressUserData(userData)
+  const ofSection = findVersionOfSection(text)
+  const versions = units.flatMap((unit) =>
+    listUnitEtcds(unit, files).map(({ etcdVersion, executable, imageTag, args, env }) => {
+      // No image that has Ignition has etcd 0.4.
+      if (isForIgnition(text))
+        return etcdVersion && hasV3Api(etcdVersion) ? etcdVersion : DEFAULT_ETCD_VERSION
+      if (etcdVersion !== undefined) return etcdVersion
+      if (executable === 'etcd-wrapper' || imageTag !== undefined) return DEFAULT_ETCD_VERSION
+      const isForV3 = V3_SETTINGS.some((flag) => readSetting(flag, args, env) !== undefined)
+      return isCoreOsEtcd(unit, files) && !isForV3 ? '0.4' : ofSection
+    }),
+  )
+  if (versions.includes('0.4')) return '0.4'
+  return new Set(versions).size > 1 ? DEFAULT_ETCD_VERSION : (versions[0] ?? ofSection)
+}
+
+/** Returns true for the etcd.service that CoreOS ships, unless a drop-in runs another program. */
+const isCoreOsEtcd = ({ name, commands }: UnitDefinition, files: Files): boolean =>
+  name === 'etcd.service' &&
+  commands[0]?.path === '/usr/bin/etcd' &&
+  listUnitFiles(name, files).some(([path]) => SHIPPED_UNITS.has(path))
+
+/** The `coreos.etcd` section of a cloud-config has the options of etcd 0.4. */
+function findVersionOfSection(text: string): EtcdVersion | undefined {
+  const parsed = parseCloudConfig(text)
+  // A document that does not parse still shows for which version it was written.
+  const hasSection = (name: 'etcd' | 'etcd2'): boolean =>
+    parsed.kind === 'parsed'
+      ? parsed.config[name].fields.size > 0
+      : new RegExp(`^coreos:[^]*^ +${name}:`, 'm').test(text)
+  if (hasSection('etcd')) return '0.4'
+  return hasSection('etcd2') ? findNearestVersion(ETCD2_RELEASE) : undefined
+}
 
 type Files = ReadonlyMap<string, string>
 

@@ -1,13 +1,12 @@
 // Checks the flags and variables of the units that run etcd, in any format of user-data. The checks
 // see each command as systemd expands it, and then look for the line on which a setting is written.
 
-import { flagOfArgument, flagOfVariable } from '../../base/text/flag-variable.ts'
+import { flagOfArgument, flagOfVariable, variableOf } from '../../base/text/flag-variable.ts'
 import type { IssueText } from '../../base/text/source.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
-import type { EtcdVersion } from '../../base/version.ts'
+import { type EtcdVersion, hasV3Api } from '../../base/version.ts'
 import type { EtcdCommand } from '../init/etcd-command.ts'
 import { listUnitEtcds, loadUnits } from '../init/setup.ts'
-import { METADATA_FILES } from '../systemd/afterburn.ts'
 import { listConfiguredUnits, listUnitFiles, type UnitDefinition } from '../systemd/unit.ts'
 import { parseUnitFile } from '../systemd/unit-file.ts'
 import { lintWarning } from './messages.ts'
@@ -29,10 +28,10 @@ export interface EtcdLintOptions {
    * Returns undefined if they cannot be known. Without this option, commands are not checked.
    */
   readonly findFlags?: (release: string | undefined) => KnownFlags | undefined
-  /** The version that is installed on the machine, if it is known. */
+  /** Returns the flags for which a version of etcd exits, because their variables are set too. */
+  readonly findConflicts?: (command: EtcdCommand, version: EtcdVersion) => readonly string[]
+  /** The version that is installed on the machine. */
   readonly etcdVersion?: EtcdVersion | undefined
-  /** The version that etcd-wrapper runs without ETCD_IMAGE_TAG, on a current Flatcar. */
-  readonly wrapperVersion?: EtcdVersion | undefined
 }
 
 /** A line of one of the machine's files. */
@@ -49,7 +48,7 @@ type Files = ReadonlyMap<string, string>
 type Finding = readonly [text: IssueText, pattern: RegExp]
 
 /**
- * Reports unknown flags and ignored variables. A setting that is not written out in any of the
+ * Reports unknown flags, and variables that etcd ignores or rejects. A setting that is not written out in any of the
  * files, such as a name that is assembled from variables, is not reported.
  *
  * @param files - The files that the user-data writes, by path.
@@ -62,12 +61,12 @@ export function lintEtcdCommands(
   if (anyVersion === undefined) return []
   return loadUnits(listConfiguredUnits(files), files).flatMap((unit) =>
     listUnitEtcds(keepValues(unit, anyVersion), files).flatMap((command) => {
-      const flags = options.findFlags?.(selectRelease(command, unit, files, options))
-      if (flags === undefined) return []
+      const flags = options.findFlags?.(selectRelease(command, options))
       const lines = listSettingLines(unit, files)
       return [
-        ...findUnknownFlags(command, flags),
-        ...findIgnoredVariables(command, unit, flags),
+        ...(flags === undefined ? [] : findUnknownFlags(command, flags)),
+        ...(flags === undefined ? [] : findIgnoredVariables(command, unit, flags)),
+        ...findShadowedVariables(command, options),
       ].flatMap(([text, pattern]) => {
         const found = lines.findLast(({ content }) => pattern.test(content))
         return found === undefined ? [] : [{ ...found, text }]
@@ -93,21 +92,12 @@ function keepValues(unit: UnitDefinition, flags: KnownFlags): UnitDefinition {
 const awaitsValue = (arg: string | undefined, flags: KnownFlags): boolean =>
   arg !== undefined && !arg.includes('=') && flags.takesValue(flagOfArgument(arg))
 
-/** Returns the release that a command runs, or undefined if the files do not determine it. */
+/** Returns the release whose flags a command has, or undefined for those of all versions. */
 function selectRelease(
-  { executable, imageTag, env }: EtcdCommand,
-  unit: UnitDefinition,
-  files: Files,
-  { etcdVersion, wrapperVersion }: EtcdLintOptions,
+  { etcdVersion, imageTag }: EtcdCommand,
+  options: EtcdLintOptions,
 ): string | undefined {
-  if (executable === 'etcd2') return undefined
-  if (executable !== 'etcd-wrapper') return imageTag ?? etcdVersion
-  // ETCD_IMAGE overrides the tag, and a file that is written at boot may set either.
-  if (env.has('ETCD_IMAGE')) return undefined
-  const hasAllVariables = listEnvironmentFiles(unit).every(
-    (path) => files.has(path) || METADATA_FILES.some((metadata) => metadata === path),
-  )
-  return imageTag ?? etcdVersion ?? (hasAllVariables ? wrapperVersion : undefined)
+  return etcdVersion === undefined ? options.etcdVersion : imageTag
 }
 
 const listEnvironmentFiles = (unit: UnitDefinition): readonly string[] =>
@@ -134,7 +124,20 @@ function findUnknownFlags(
       versions: flags.describeVersions(name) ?? null,
       isWrapper: executable === 'etcd-wrapper',
     }),
-    new RegExp(`(?<![\\w-])--?${name.replaceAll('.', '\\.')}(?![\\w.-])`),
+    matchFlag(name),
+  ])
+}
+
+const matchFlag = (name: string): RegExp =>
+  new RegExp(`(?<![\\w-])--?${name.replaceAll('.', '\\.')}(?![\\w.-])`)
+
+/** Reports at the flag, because the variable may come from a shipped unit or from the wrapper. */
+function findShadowedVariables(command: EtcdCommand, options: EtcdLintOptions): Finding[] {
+  const version = command.etcdVersion ?? options.etcdVersion
+  if (version === undefined || !hasV3Api(version) || command.launcher !== undefined) return []
+  return (options.findConflicts?.(command, version) ?? []).map((name) => [
+    lintWarning('IGNORED_VARIABLE', { variable: variableOf(name), version, flag: `--${name}` }),
+    matchFlag(name),
   ])
 }
 

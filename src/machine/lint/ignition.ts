@@ -28,9 +28,7 @@ export function lintIgnition(file: string, text: string, options: EtcdLintOption
   if (parsed.kind === 'failed')
     return [ignitionIssueAt(source, parsed.at, parseIssue(parsed.problem))]
   const { document, entries, config } = parsed
-  // Spec 2 is also that of Container Linux, whose wrapper ran older versions.
-  const etcd = parsed.version.startsWith('2.') ? { ...options, wrapperVersion: undefined } : options
-  const unitIssues = lintButaneUnits(config, etcd).map(({ path, text: issue }) => {
+  const unitIssues = lintButaneUnits(config, options).map(({ path, text: issue }) => {
     const steps = path.map((step) => (typeof step === 'string' ? toIgnitionKey(step) : step))
     const at = locateEntry(document, { kind: 'warning', path: steps, message: '' })
     return ignitionIssueAt(source, at.index, issue)

@@ -100,8 +100,7 @@ function lintCloudConfig(source: SourceText, options: LintOptions): Issue[] {
   lintKeys(lint)
   lintEtcd(lint)
   lintUnits(lint)
-  // A cloud-config may be meant for Container Linux, whose wrapper ran older versions.
-  lintEtcdUnits(lint, { ...options, wrapperVersion: undefined })
+  lintEtcdUnits(lint, options)
   lintFiles(lint)
   lintLines(lint, options.datasource)
   return sortAndDedupeIssues(lint.issues)

@@ -209,15 +209,22 @@ const RULES = {
           ? 'Correct or remove the flag.'
           : `Did you mean --${data.suggestion}?`,
   }),
-  IGNORED_VARIABLE: (data: {
-    variable: string
-    version: string
-    versions: string
-    isWrapper: boolean
-  }) => ({
-    message: `etcd ${data.version} ignores ${data.variable}.`,
-    hint: otherVersionHint(data.versions, data.isWrapper),
-  }),
+  /** A variable is either shadowed by its `flag`, or known only to other `versions`. */
+  IGNORED_VARIABLE: (
+    data: { variable: string; version: string } & (
+      | { flag: string }
+      | { versions: string; isWrapper: boolean }
+    ),
+  ) =>
+    'flag' in data
+      ? {
+          message: `etcd ${data.version} exits, because both ${data.flag} and ${data.variable} are set.`,
+          hint: 'Remove the flag, or the variable if this file sets it.',
+        }
+      : {
+          message: `etcd ${data.version} ignores ${data.variable}.`,
+          hint: otherVersionHint(data.versions, data.isWrapper),
+        },
 
   // Units and drop-ins.
   UNIT_WITHOUT_NAME: (_: NoData) => ({

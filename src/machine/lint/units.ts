@@ -1,6 +1,7 @@
 import type { GoYamlNode } from '../../base/go/yaml-node.ts'
 import { resolveScalarV1 } from '../../base/go/yaml-v1-scalar.ts'
 import { type IssueText, lineText } from '../../base/text/source.ts'
+import { readSetup } from '../init/setup.ts'
 import { lintUnitContent } from './butane-units.ts'
 import { type EtcdLintOptions, lintEtcdCommands } from './etcd-command.ts'
 import { cloudConfigIssueAt } from './issues.ts'
@@ -26,25 +27,29 @@ export function lintUnits(lint: LintContext): void {
 /** Checks the etcd commands of the units under `coreos.units` and `write_files`. */
 export function lintEtcdUnits(lint: LintContext, options: EtcdLintOptions): void {
   const nodes = locateFiles(lint)
-  const files = new Map([...nodes].map(([path, node]) => [path, scalarText(lint, node) ?? '']))
+  // The provisioned files include the encoded ones, but there are none if the syntax had to be repaired.
+  const files = new Map([
+    ...[...nodes].map(([path, node]) => [path, scalarText(lint, node) ?? ''] as const),
+    ...readSetup(lint.source.text).files,
+  ])
   for (const { file, line, text } of lintEtcdCommands(files, options)) {
     const node = nodes.get(file)
     if (node !== undefined) reportAtLine(lint, node, line, text)
   }
 }
 
-/** Returns the content of each file that is written without an encoding, by path. */
+/** Returns the content of each file, or the encoding of an encoded one, by path. */
 function locateFiles(lint: LintContext): ReadonlyMap<string, GoYamlNode> {
   const root = lint.document.root ?? undefined
   const textOf = (node: GoYamlNode, key: string) =>
     scalarText(lint, mapValue(lint, node, key)) ?? ''
   const nodes = new Map<string, GoYamlNode>()
   const add = (path: string, entry: GoYamlNode) => {
-    const content = mapValue(lint, entry, 'content')
+    const content = mapValue(lint, entry, textOf(entry, 'encoding') === '' ? 'content' : 'encoding')
     if (content !== undefined && textOf(entry, 'content') !== '') nodes.set(path, content)
   }
   for (const file of listItems(lint, mapValue(lint, root, 'write_files')))
-    if (textOf(file, 'encoding') === '') add(textOf(file, 'path'), file)
+    add(textOf(file, 'path'), file)
   for (const unit of listItems(lint, mapValue(lint, mapValue(lint, root, 'coreos'), 'units'))) {
     if (isTrue(lint, mapValue(lint, unit, 'mask'))) continue
     const folder = isTrue(lint, mapValue(lint, unit, 'runtime')) ? '/run' : '/etc'

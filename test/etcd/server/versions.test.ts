@@ -283,7 +283,7 @@ ${lines.map((line) => `            ${line}\n`).join('')}`
       'ExecStart=/usr/lib/flatcar/etcd-wrapper --enable-v2',
     ]
 
-    expect(lint(butane(...lines))).toEqual([])
+    expect(lint(butane('Environment=ETCD_IMAGE_TAG=v3.5.30', ...lines))).toEqual([])
     expect(lint(butane('Environment=ETCD_IMAGE_TAG=v3.7.1', ...lines))).toEqual([
       expect.stringContaining('etcd 3.7 ignores ETCD_DISCOVERY.'),
       expect.stringContaining('It is valid in etcd 3.4 and 3.5;'),
@@ -384,10 +384,10 @@ describe('a patch release that runs as another', () => {
     ['ExecStart=/usr/bin/docker run --net=host quay.io/coreos/etcd:latest etcd', 'latest'],
     ['ExecStart=/usr/bin/podman run -v data:/var/lib/etcd:Z \\\n  bitnami/etcd:3', '3'],
     ['ExecStart=/usr/bin/docker run quay.io/coreos/etcd', 'latest'],
-    [`Environment="ETCD_IMAGE_TAG=v3.3.27"\n${WRAPPER}`, 'v3.3.27'],
-  ])('is reported for the image in %s', (line, tag) => {
+    [`Environment="ETCD_IMAGE_TAG=v3.3.27"\n${WRAPPER}`, 'v3.3.27', 'etcd 3.4'],
+  ])('is reported for the image in %s', (line, tag, runs = "the machine's etcd version") => {
     expect(noticesOfUnit(line)).toEqual([
-      `The etcd image tag "${tag}" names no simulated version, so the machine's etcd version runs.`,
+      `The etcd image tag "${tag}" names no simulated version, so ${runs} runs.`,
     ])
   })
 

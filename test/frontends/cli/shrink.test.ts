@@ -138,7 +138,9 @@ expect: [{ at: 3s, leader: m1 }]
 duration: 3s
 `
 
-  expect(await shrinkFile('included', text, '--seed', '7')).toBe(`${text}seed: "7"\n`)
+  expect(await shrinkFile('included', text, '--seed', '7')).toBe(
+    `${text}etcd-version: "3.6"\nseed: "7"\n`,
+  )
 })
 
 test('fuzz reports and shrinks the own failure of a scenario that fails without faults', async () => {

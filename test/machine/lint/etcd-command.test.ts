@@ -29,12 +29,12 @@ describe.each([
   ['cloud-config', cloudConfig],
 ])('in %s', (_, format) => {
   test.each([
-    ['ExecStart=/usr/bin/etcd', 'etcd'],
+    ['ExecStart=/usr/bin/etcd', 'etcd 3.6'],
     ['ExecStart=/usr/bin/etcd2', 'etcd'],
-    ['ExecStart=/usr/bin/etcd --name $NAME', 'etcd'],
+    ['ExecStart=/usr/bin/etcd --name $NAME', 'etcd 3.6'],
     [`${DOCKER} ${IMAGE}:v3.6.1 /usr/local/bin/etcd`, 'etcd 3.6'],
     [`${DOCKER} ${IMAGE}:v2.3.8`, 'etcd'],
-    [`ExecStart=/usr/bin/podman run --replace=true ${IMAGE} etcd`, 'etcd'],
+    [`ExecStart=/usr/bin/podman run --replace=true ${IMAGE} etcd`, 'etcd 3.6'],
     [`ExecStart=/usr/bin/rkt run --inherit-env ${IMAGE}:v3.4.3 --`, 'etcd 3.4'],
   ])('reports an unknown flag of %s on its line', (command, etcd) => {
     const text = format(`${command} \\`, '# --nmae=b \\', '  --nmae=a \\', '  --data-dir=/a')
@@ -46,7 +46,7 @@ describe.each([
     'ExecStart=/usr/bin/etcd --quota-backend-bytes -1 --name -a --initial-cluster-token "a -b"',
     'ExecStart=/usr/bin/etcd $OPTS --name $NAME --discovery-password -secret',
     `ExecStart=/usr/bin/etcd --listen-\${SIDE}-urls=http://a:1`,
-    'ExecStart=/usr/bin/etcd -f -peer-addr a:7001 -snapshotCount 5',
+    `${DOCKER} ${IMAGE}:v0.4.9 -f -peer-addr a:7001 -snapshotCount 5`,
     'ExecStart=/usr/bin/etcd2 --peer-ca-file=/a --experimental-v3demo',
     'ExecStart=/usr/bin/etcd grpc-proxy start --endpoints=a:2379',
     'ExecStart=/usr/bin/etcdctl --endpoints=a:2379 get a',
@@ -68,7 +68,7 @@ describe.each([
       'ExecStart=/usr/bin/etcd $OPTS',
     )
 
-    expect(lint(text)).toEqual([`8: etcd ${TYPO}`])
+    expect(lint(text)).toEqual([`8: etcd 3.6 ${TYPO}`])
   })
 
   test('reports the settings of another version that a container receives', () => {
@@ -87,8 +87,8 @@ describe.each([
 
 test('reports each unknown flag of Ignition JSON at the contents of its unit', () => {
   expect(lint(ignition('3.3.0', 'ExecStart=/usr/bin/etcd --nmae=a --zzz'))).toEqual([
-    `9: etcd ${TYPO}`,
-    '9: etcd has no flag --zzz. Correct or remove the flag.',
+    `9: etcd 3.6 ${TYPO}`,
+    '9: etcd 3.6 has no flag --zzz. Correct or remove the flag.',
   ])
 })
 
@@ -104,29 +104,46 @@ test('checks drop-ins, and units that are written as files', () => {
   expect(texts.flatMap(lint)).toEqual([10, 7, 10].map((line) => `${line}: etcd ${TYPO}`))
 })
 
-test('assumes 3.5 behind the wrapper only on a current Flatcar whose variables are known', () => {
-  const command = `${WRAPPER} --ca-file=/a`
-  const counts = [
+test('assumes the version of a run behind a wrapper without a tag, in every format', () => {
+  const command = `${WRAPPER} --enable-v2`
+  const texts = [
     butane(command),
     ignition('3.3.0', command),
     ignition('2.2.0', command),
     cloudConfig(command),
-    butane('EnvironmentFile=/run/etcd.env', command),
-  ].map((text) => lint(text).length)
+  ]
 
-  expect(counts).toEqual([1, 1, 0, 0, 0])
+  expect(texts.map(lint)).toEqual(
+    texts.map(() => [expect.stringContaining('etcd 3.6 has no flag')]),
+  )
+})
+
+test('reports a conflict with a variable of a shipped unit, or of an encoded file', () => {
+  const dropIn = butane('ExecStart=', `${WRAPPER} --name=a --data-dir=/a`)
+    .replace(
+      'kv.service\n      contents',
+      'etcd-member.service\n      dropins: \n      - name: a.conf\n        contents',
+    )
+    .replace(/^ {8}(?=[[E])/gm, ' '.repeat(10))
+  const encoded = `${cloudConfig('EnvironmentFile=/a', 'ExecStart=/opt/etcd --name=a')}write_files:
+  - { path: /a, encoding: base64, content: ${btoa('ETCD_NAME=a')} }\n`
+
+  expect([dropIn, encoded].flatMap(lint)).toEqual([
+    expect.stringMatching(/^11: etcd 3.6 exits, because both --data-dir and ETCD_DATA_DIR/),
+    expect.stringMatching(/^9: etcd 3.6 exits, because both --name and ETCD_NAME/),
+  ])
 })
 
 test('accepts a variable of another version if the command line uses it', () => {
-  const command = `${WRAPPER} --discovery=https://a/\${ETCD_DISCOVERY_TOKEN}`
+  const command = `${WRAPPER} --discovery=https://a/\${ETCD_PROXY}`
 
-  expect(lint(butane('Environment=ETCD_DISCOVERY_TOKEN=a', command))).toEqual([])
+  expect(lint(butane('Environment=ETCD_PROXY=a', command))).toEqual([])
 })
 
 test("uses the machine's version for a command that selects none", () => {
-  const text = butane('ExecStart=/usr/bin/etcd --enable-v2')
+  const text = butane('ExecStart=/usr/bin/etcd --discovery=https://a/b')
 
-  expect(lintDocument('a', text, { etcdVersion: '3.6' })).toMatchObject([
-    { message: 'etcd 3.6 has no flag --enable-v2.' },
+  expect(lintDocument('a', text, { etcdVersion: '3.7' })).toMatchObject([
+    { message: 'etcd 3.7 has no flag --discovery.' },
   ])
 })

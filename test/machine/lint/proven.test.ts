@@ -45,7 +45,6 @@ test.each(
       'Environment=ETCD_IMAGE_TAG=v3.2.0',
       `${WRAPPER} --ca-file=/a`,
     ),
-    'a flag of an etcd of unknown version': butane('a.service', 'ExecStart=/opt/etcd --ca-file=/a'),
   }),
 )('accepts %s', (_, text) => {
   expect(codesOf(text)).toEqual([])
@@ -54,7 +53,7 @@ test.each(
 test.each([
   ['BUTANE_TOKEN_PLACEHOLDER', butane('a.service', `${WRAPPER} --discovery="https://a/<token>"`)],
   ['BUTANE_UNIT_LOAD_FAILED', butane('a.service', WRAPPER, WRAPPER)],
-  ['BUTANE_IGNORED_VARIABLE', butane('a.service', 'Environment=ETCD_DISCOVERY_TOKEN=a', WRAPPER)],
+  ['BUTANE_IGNORED_VARIABLE', butane('a.service', 'Environment=ETCD_ENABLE_V2=true', WRAPPER)],
 ])('reports %s', (code, text) => {
   expect(codesOf(text)).toEqual([code])
 })

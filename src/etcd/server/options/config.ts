@@ -28,6 +28,8 @@ import { ALL_FLAGS, type FlagSpec, flagsOf, gatesOf } from './flag-table.ts'
 import {
   getSetting,
   getUrlsSetting,
+  isBooleanFlag,
+  listConflicts,
   parseEtcdFlags,
   type Settings,
   setFlagsFromEnv,
@@ -205,13 +207,31 @@ export function parseEtcdConfig(sources: ConfigSources): ConfigResult {
     const version = versionLines(profile).map((text): OutputLine => ({ stream: 'stdout', text }))
     return { kind: 'exits', code: 0, lines: [...flags.lines, ...version] }
   }
-  const path =
-    getSetting(flags.settings, 'config-file') || sources.env.get('ETCD_CONFIG_FILE') || ''
+  const path = findConfigFile(flags.settings, sources.env)
   const result =
     path === ''
       ? fromCommandLine({ profile, given: flags.settings, env: sources.env })
       : fromFile(path, sources.files(path), profile)
   return withLines(flags.lines, withProxyVariables(result, sources.env))
+}
+
+const findConfigFile = (given: Settings, env: ConfigSources['env']): string =>
+  getSetting(given, 'config-file') || env.get('ETCD_CONFIG_FILE') || ''
+
+/**
+ * Returns the names of the flags for which `parseEtcdConfig` exits, because their variables are set
+ * too. Values are not validated, since they may lack a part that only a boot supplies.
+ */
+export function findConflictingFlags(
+  { args, env }: Pick<ConfigSources, 'args' | 'env'>,
+  etcdVersion: EtcdVersion,
+): readonly string[] {
+  const flags = new Map<string, FlagSpec>()
+  for (const [name, spec] of flagsOf(etcdVersion))
+    flags.set(name, { ...spec, type: { kind: isBooleanFlag(spec) ? 'ignored' : 'text' } })
+  const parsed = parseEtcdFlags(args, flags)
+  if (parsed.kind !== 'flags' || findConfigFile(parsed.settings, env) !== '') return []
+  return listConflicts(parsed.settings, env, flags).map(({ name }) => name)
 }
 
 /**

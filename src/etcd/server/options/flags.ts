@@ -117,7 +117,7 @@ export function getUrlsSetting(settings: Settings, flag: string): readonly strin
   return text === '' ? [] : text.split(',')
 }
 
-const isBooleanFlag = ({ type }: FlagSpec): boolean =>
+export const isBooleanFlag = ({ type }: FlagSpec): boolean =>
   type.kind === 'switch' || type.kind === 'ignored'
 
 function parseArgument(text: string): Argument {
@@ -257,6 +257,7 @@ export function setFlagsFromEnv(
   const lines: OutputLine[] = []
   const used = new Set<string>()
   const flagVariables = new Set([...given.keys()].map((name) => flags.get(name)?.variable))
+  const [conflict] = listConflicts(given, env, flags)
   let failure: string | undefined
   for (const spec of flags.values()) {
     const { variable } = spec
@@ -277,7 +278,7 @@ export function setFlagsFromEnv(
   }
   for (const [variable, value] of env) {
     if (used.has(variable)) continue
-    if (flagVariables.has(variable)) {
+    if (variable === conflict?.variable) {
       return { kind: 'conflict', lines: [...lines, conflictLine(variable)] }
     }
     if (variable.startsWith('ETCD_')) {
@@ -292,6 +293,16 @@ export function setFlagsFromEnv(
   }
   if (failure !== undefined) return { kind: 'failed', reason: failure, lines }
   return { kind: 'settings', settings, lines }
+}
+
+/** Returns the flags that are given although their variables are set, in the order of `env`. */
+export function listConflicts(
+  given: Settings,
+  env: ReadonlyMap<string, string>,
+  flags: FlagTable,
+): readonly FlagSpec[] {
+  const specs = [...given.keys()].flatMap((name) => flags.get(name) ?? [])
+  return [...env.keys()].flatMap((name) => specs.filter(({ variable }) => variable === name))
 }
 
 function conflictLine(variable: string): OutputLine {

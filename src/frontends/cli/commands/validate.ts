@@ -2,22 +2,18 @@ import type { Issue } from '../../../base/errors.ts'
 import { SimError } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { minutes } from '../../../base/time.ts'
-import type { EtcdVersion } from '../../../base/version.ts'
+import { DEFAULT_ETCD_VERSION } from '../../../base/version.ts'
 import { mentionsNotSimulated } from '../../../etcd/server/options/not-simulated.ts'
 import { NOT_SIMULATED_FLAGS } from '../../../etcd/v04/options/flag-table.ts'
 import type { NotSimulatedWarning } from '../../../harness/engine/not-simulated.ts'
 import { Simulation } from '../../../harness/engine/simulation.ts'
 import { IncludedFiles, readDocument } from '../../../harness/files/load-scenario.ts'
 import { scenario as buildScenario } from '../../../harness/scenario/build.ts'
-import {
-  detectDocumentKind,
-  FLATCAR_ETCD_VERSION,
-  lintDocument,
-} from '../../../harness/scenario/lint-document.ts'
+import { detectDocumentKind, lintDocument } from '../../../harness/scenario/lint-document.ts'
 import { parseScenario } from '../../../harness/scenario/parse.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { DATASOURCES } from '../../../machine/cloudinit/datasource.ts'
-import { isForIgnition, looksLikeIgnition } from '../../../machine/cloudinit/user-data.ts'
+import { looksLikeIgnition } from '../../../machine/cloudinit/user-data.ts'
 import { runCloudinitValidator } from '../../../machine/cloudinit/validate.ts'
 import { runButane } from '../../../machine/ignition/butane.ts'
 import { readSetup } from '../../../machine/init/setup.ts'
@@ -174,17 +170,10 @@ function findNotSimulatedSettings(file: string, raw: string): readonly Issue[] {
   }
 }
 
-/** Returns the simulated version that is closest to the etcd that the user-data starts. */
-function findEtcdVersion(userData: string): EtcdVersion {
-  const [command] = readSetup(userData).commands
-  const isFlatcar = isForIgnition(userData) || command?.executable === 'etcd-wrapper'
-  return command?.etcdVersion ?? (isFlatcar ? FLATCAR_ETCD_VERSION : '0.4')
-}
-
 /** Returns a scenario in which one machine boots with the user-data. */
 function provisionOneMachine(userDataFile: string, userData: string): Scenario {
   const scenario = buildScenario({
-    'etcd-version': findEtcdVersion(userData),
+    'etcd-version': readSetup(userData).etcdVersion ?? DEFAULT_ETCD_VERSION,
     machines: [
       {
         name: 'm1',

@@ -244,6 +244,12 @@ const ISSUES = {
     message: (d) => d.substitution,
     hint: () => OTHER_RELEASE_HINT,
   }),
+  SCENARIO_AMBIGUOUS_ETCD_VERSION: defineIssue<{ version: string; other: string }>({
+    message: (d) =>
+      `This user-data is for etcd ${d.version}, but other user-data in the scenario is for etcd ${d.other}.`,
+    hint: () =>
+      'Set "etcd-version" to the one to simulate. etcd 0.4 and 3.x cannot form a cluster.',
+  }),
   SCENARIO_MIXED_MAJOR_VERSIONS: defineIssue<{ version: string; main: string }>({
     message: (d) => `etcd ${d.version} cannot run in a scenario for etcd ${d.main}.`,
     hint: () => `Only these versions can be mixed: ${V3_VERSIONS.join(', ')}.`,

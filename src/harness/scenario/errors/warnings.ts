@@ -4,6 +4,7 @@ import { formatNameList } from '../../../base/text/name-list.ts'
 import {
   capabilitiesOf,
   describeSubstitution,
+  findNearestVersion,
   hasV3Api,
   OTHER_RELEASE_HINT,
   parseEtcdVersion,
@@ -113,9 +114,14 @@ function findUnversionedImages(tags: readonly string[]) {
     .filter((tag) => parseEtcdVersion(tag) === undefined)
     .map((tag) => ({
       code: 'SCENARIO_IMAGE_VERSION_ASSUMED',
-      message: `The etcd image tag "${tag}" names no simulated version, so the machine's etcd version runs.`,
-      hint: 'Choose the version with etcd-version, or with a tag such as v3.6.14.',
+      message: `The etcd image tag "${tag}" names no simulated version, so ${formatNearest(tag)} runs.`,
+      hint: 'Choose the version with a tag such as v3.6.14, or with etcd-version and no tag.',
     }))
+}
+
+function formatNearest(tag: string): string {
+  const version = findNearestVersion(tag)
+  return version === undefined ? "the machine's etcd version" : `etcd ${version}`
 }
 
 function findUnknownDiscoveryHosts(file: string, scenario: Scenario): readonly Issue[] {

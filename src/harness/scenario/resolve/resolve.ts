@@ -12,13 +12,7 @@ import { parseRfc3339 } from '../../../base/date.ts'
 import { tryParseJson } from '../../../base/json.ts'
 import { formatDuration, parseDuration } from '../../../base/text/duration.ts'
 import { decodeUtf8, encodeUtf8 } from '../../../base/text/utf8.ts'
-import {
-  DEFAULT_ETCD_VERSION,
-  ETCD2_VERSION,
-  type EtcdVersion,
-  parseEtcdVersion,
-} from '../../../base/version.ts'
-import { parseCloudConfig } from '../../../machine/cloudinit/cloud-config.ts'
+import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../../base/version.ts'
 import type { Action } from '../../../world/actions/action.ts'
 import { isFault } from '../../../world/actions/action-properties.ts'
 import { DEFAULT_NETWORK, latestBootOf, type NetworkConfig } from '../../../world/config.ts'
@@ -64,6 +58,7 @@ import {
   warnIfOtherRelease,
 } from './context.ts'
 import { resolveDiscovery, resolveSrvRecords, validateDiscoveryUse } from './discovery.ts'
+import { resolveEtcdVersion } from './etcd-version.ts'
 import { resolveExpectations } from './expectations.ts'
 import { findMachinePath, resolveMachines } from './machines.ts'
 import { resolveEventPattern } from './patterns.ts'
@@ -97,7 +92,7 @@ export function resolveScenario(
   const warnings: ScenarioIssue[] = []
   const { known, locate, read } = options
   const readBytes = options.readBytes ?? ((path) => tryEncode(read(path)))
-  const etcdVersion = resolveEtcdVersion(shape, (text) => peekUserData(read, text))
+  const etcdVersion = resolveEtcdVersion(errors, shape, (text) => peekUserData(read, text))
   const initialContext: ResolveContext = {
     errors,
     warnings,
@@ -256,28 +251,6 @@ const tryEncode = (text: string | undefined): string | undefined =>
 function baseName(file: string): string {
   const base = file.slice(Math.max(file.lastIndexOf('/'), file.lastIndexOf('\\')) + 1)
   return base.replace(/\.ya?ml$/i, '')
-}
-
-/** Falls back to the default for an invalid version, so that the rest can still be validated. */
-function resolveEtcdVersion(
-  shape: ScenarioShape,
-  readUserData: (text: string) => string,
-): EtcdVersion {
-  const userData = typeof shape.cluster === 'object' ? shape.cluster['user-data'] : undefined
-  const text = userData === undefined ? '' : readUserData(userData)
-  const parsed = parseCloudConfig(text)
-  // A document that does not parse still shows for which version it was written.
-  const hasSection = (name: 'etcd' | 'etcd2'): boolean =>
-    parsed.kind === 'parsed'
-      ? parsed.config[name].fields.size > 0
-      : new RegExp(`^coreos:[^]*^ +${name}:`, 'm').test(text)
-  // The `coreos.etcd` section of a cloud-config has the options of etcd 0.4.
-  const implied = hasSection('etcd')
-    ? '0.4'
-    : hasSection('etcd2')
-      ? ETCD2_VERSION
-      : DEFAULT_ETCD_VERSION
-  return parseEtcdVersion(String(shape['etcd-version'])) ?? implied
 }
 
 function validateVersionAndSeed(context: ResolveContext, shape: ScenarioShape): void {
