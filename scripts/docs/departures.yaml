@@ -864,7 +864,13 @@ Machines and user-data:
     direction: safer
     when: etcd runs in a container, or through `etcd-wrapper`
     etcd: The image has to be pulled, and the container can have its own network and files. The wrapper has a default tag
-    simulator: The image is always there. etcd runs in the foreground with the host's network and disk, by default in the machine's version
+    simulator: The image is always there. etcd runs in the foreground with the host's network and disk, by default in the machine's version. It also finds a certificate that is not mounted
+    evidence: source
+  unread-unit-settings:
+    direction: safer
+    when: A unit gets settings from an `EnvironmentFile=` with a wildcard, a drop-in in `service.d` or `etcd-.service.d`, `DefaultEnvironment=`, or podman's `--env ETCD_*`
+    etcd: Applies them
+    simulator: Ignores them without a warning. A required `EnvironmentFile=` with a wildcard is missing
     evidence: source
   datasource-check:
     direction: safer

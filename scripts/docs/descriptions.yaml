@@ -231,6 +231,7 @@ errors:
   NOT_SIMULATED: The file has a setting that could matter and is not simulated, such as a flag of etcd, /etc/hosts or etcd 2.
   FORMAT_ALIAS: A value starts with an asterisk, which YAML reads as an alias.
   FORMAT_CORRUPT_GZIP: The compressed user-data cannot be decompressed.
+  FORMAT_LOCAL_FILE: A Butane config has a local unit, tree or config, which etcdsim does not read.
   FORMAT_MODE: A file mode is implausible.
   FORMAT_NO_INSTALL_SECTION: An enabled unit has no [Install] section.
   FORMAT_PATH: A path is not absolute.

@@ -33,7 +33,7 @@ export interface MachineIdentity {
 }
 
 /** The values of the variables at the time of a command. */
-export interface VariableScope {
+interface VariableScope {
   /** Returns undefined if there is no such machine. */
   readonly findMachine: (name: string) => MachineIdentity | undefined
   /** For each `member add` step, the hex ID of its member, or null unless the step has succeeded. */
@@ -42,15 +42,24 @@ export interface VariableScope {
 }
 
 /**
- * Expands each `$name` in a string. A machine becomes a `MemberReference` in text form, and
- * `$revision` the current revision. A `member add` step becomes the ID of its member, and stays as it
- * is if it has not added one. Validation admits only one other kind of name: a step that grants a
- * lease, which becomes the lease's ID.
+ * Expands each `$name` in a string. `$revision` becomes the current revision. A machine becomes the
+ * ID of the member that runs on it, and a `member add` step that of the member that it has added. Both
+ * stay as they are if there is no such member. Validation admits only one other kind of name: a step
+ * that grants a lease, which becomes the lease's ID.
+ *
+ * @param looksUpMembers True if the command takes a member ID. A machine then becomes a
+ *   `MemberReference` in text form, so that a member that is not running can be found too.
  */
-export const expandIdVariables = (text: string, scope: VariableScope): string =>
+export const expandIdVariables = (
+  text: string,
+  scope: VariableScope,
+  looksUpMembers: boolean,
+): string =>
   text.replace(ID_VARIABLE, (variable, name: string) => {
     const machine = scope.findMachine(name)
-    if (machine !== undefined) return [variable, machine.memberId ?? '', ...machine.hosts].join(',')
+    if (machine !== undefined && looksUpMembers)
+      return [variable, machine.memberId ?? '', ...machine.hosts].join(',')
+    if (machine !== undefined) return machine.memberId ?? variable
     if (name === REVISION_VARIABLE) return String(scope.getRevision())
     if (scope.addedMembers.has(name)) return scope.addedMembers.get(name) ?? variable
     return deriveLeaseId(name)

@@ -7,11 +7,7 @@ import { parseGoDuration } from '../../base/go/duration.ts'
 import { type Micros, seconds } from '../../base/time.ts'
 import { replaceMemberVariable } from '../../etcd/client/v2-requests.ts'
 import { readCommand } from '../../etcd/etcdctl/command-line.ts'
-import {
-  deriveLeaseId,
-  expandIdVariables,
-  parseMemberReference,
-} from '../../etcd/etcdctl/id-variables.ts'
+import { deriveLeaseId, parseMemberReference } from '../../etcd/etcdctl/id-variables.ts'
 import { isAvailable } from '../../etcd/etcdctl/versions.ts'
 import { getLifetime } from '../../world/actions/action-properties.ts'
 import type { Plan, PlannedRequest } from './plan.ts'
@@ -140,14 +136,8 @@ export class Clients {
     action: ActionOf<'etcdctl'>,
   ): Promise<Response> {
     if (action.keyRequest !== undefined) return this.sendKeyRequest(request, action)
-    const findMachine = (name: string) => {
-      const hosts = this.hostsOf(name)
-      return hosts && { hosts }
-    }
-    const { revision, addedMembers } = request
-    const scope = { findMachine, addedMembers, getRevision: () => revision }
-    const expand = (text: string) => this.withRealIds(expandIdVariables(text, scope))
-    const args = action.args.map(expand)
+    const { expanded = action } = request
+    const args = expanded.args.map((arg) => this.withRealIds(arg))
     const { name: command, flags, positionals } = readCommand({ ...action, args })
     const login = ['user', 'password'].flatMap((flag) =>
       flags.has(flag) ? `--${flag}=${flags.get(flag)}` : [],
@@ -169,12 +159,12 @@ export class Clients {
         rows.find(([, , , urls = '']) =>
           urls.split(',').some((url) => reference.hosts.includes(hostOf(url))),
         ) ?? rows.find(([, , name]) => name === reference.machine)
-      args[index] = found?.[0] ?? `$${reference.machine}`
+      args[index] = found?.[0] ?? reference.memberId ?? `$${reference.machine}`
     }
     const file = command?.startsWith('snapshot') ? positionals[0] : undefined
     const { sandbox } = this.context
     if (file !== undefined) await this.prepareSnapshot(request.host, file)
-    const response = await this.etcdctl(request, action, args, expand(action.input))
+    const response = await this.etcdctl(request, action, args, this.withRealIds(expanded.input))
     if (file !== undefined && command === 'snapshot save' && response.status === 0)
       await sandbox.copy(request.host, file, this.storage, file)
     return response

@@ -15,7 +15,6 @@ import { formatDuration } from '../../base/text/duration.ts'
 import { ms, NEVER, type SimTime, seconds } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import { isEtcdExecutable } from '../../base/version.ts'
-import type { VariableScope } from '../../etcd/etcdctl/id-variables.ts'
 import { HEALTH_INTERVAL_US } from '../../etcd/server/api/strict-reconfig-check.ts'
 import { PHASE_STEPS, PHASE_STREAM } from '../../etcd/server/timer-phase.ts'
 import { listActiveMembers } from '../../harness/engine/run-view.ts'
@@ -76,10 +75,8 @@ export interface PlannedRequest extends Lifetime {
   readonly host: number
   /** The version of etcdctl. */
   readonly version: EtcdVersion
-  /** The value of `$revision`. */
-  readonly revision: number
-  /** The simulated IDs that the variables of `member add` steps have. */
-  readonly addedMembers: VariableScope['addedMembers']
+  /** The arguments and the input of etcdctl, with the values that their variables had in the simulator. */
+  readonly expanded: { readonly args: readonly string[]; readonly input: string } | undefined
   /** If the request goes to a learner, which lists no members: the client URL of a voter. */
   readonly voterUrl: string | undefined
   readonly label: string
@@ -767,8 +764,7 @@ class Planner {
       action,
       host: this.hostNumberOf(action.from),
       version: this.findClientVersion(action.from),
-      revision: findLeader(simulation.members())?.view.keys().v3?.revision ?? 0,
-      addedMembers: new Map(simulation.world.addedMembers),
+      expanded: action.kind === 'etcdctl' ? simulation.world.expandCommand(action) : undefined,
       voterUrl: action.kind === 'etcdctl' ? this.findVoterInsteadOf(action.endpoints) : undefined,
       label,
       isByOperator: isByOperator(action),

@@ -32,7 +32,7 @@ const FCOS_1_3 = { sections: ['boot_device'] }
 const FCOS_1_5 = { sections: ['boot_device', 'grub'] }
 const FCOS_NEWER = { ...FCOS_1_5, generation: 6, isNewer: true } as const
 
-/** Source: Butane, docs/specs.md, as of July 2026. */
+/** Source: Butane's list of specifications, as of July 2026. */
 const TRANSLATORS: ReadonlyMap<string, ButaneTranslator> = new Map([
   translator('flatcar', '1.0.0', { generation: 4, ignition: '3.3.0', base: 'v0_4' }),
   translator('flatcar', '1.1.0', { generation: 5, ignition: '3.4.0', base: 'v0_5' }),

@@ -47,7 +47,7 @@ export type IgnitionParseResult =
 /**
  * The Butane schema generation for each stable minor version of Ignition spec 3.
  *
- * Source: Ignition, docs/specs.md, as of July 2026.
+ * Source: Ignition's list of specifications, as of July 2026.
  */
 const GENERATIONS: readonly SchemaGeneration[] = [1, 2, 3, 4, 5, 6, 6]
 

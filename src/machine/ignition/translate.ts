@@ -28,6 +28,10 @@ interface TranslationState {
 const NO_FILES =
   'local file paths are relative to a files directory that must be specified with -d/--files-dir'
 
+/** Takes the place of `NO_FILES`, because the config is valid and only etcdsim cannot use it. */
+export const LOCAL_NOT_READ =
+  'etcdsim does not read local units, trees or configs. Run `butane --files-dir DIR` first.'
+
 /**
  * Translates Butane-only features: `inline` becomes a data URL and `with_mount_unit` becomes a
  * unit. A local file becomes a remote one, whose content is equally unknown. A local unit, tree or
@@ -113,7 +117,7 @@ function translateValue(
 }
 
 function reportLocalFile(state: TranslationState, path: ButanePath): void {
-  state.entries.push({ kind: 'error', path, message: NO_FILES })
+  state.entries.push({ kind: 'error', path, message: state.asUpstream ? NO_FILES : LOCAL_NOT_READ })
 }
 
 /** An output unit and its source path: a unit, or a filesystem's `with_mount_unit`. */

@@ -53,7 +53,7 @@ export function toEtcdCommand(
   const etcdVersion = findNearestVersion(release)
   if (etcdVersion === '3.4' && isNewer(etcdVersion, release)) {
     // Older releases serve the v2 API by default, and let a flag override its variable.
-    // Source: etcd, CHANGELOG-3.4.md, "Breaking Changes".
+    // Source: the changelog of etcd 3.4, "Breaking Changes".
     if (!env.has('ETCD_ENABLE_V2')) env.set('ETCD_ENABLE_V2', 'true')
     for (const arg of args) env.delete(variableOf(flagOfArgument(arg)))
   }

@@ -134,7 +134,7 @@ export function findSkipped(machine: ConfigFilesWritten): readonly Skipped[] {
   const ofSchema = machine.skippedKeys.map(({ key, line }) => ({
     item: key,
     what: `the key ${key}`,
-    fix: 'Check its spelling, or remove it',
+    fix: 'If it is spelled correctly, check that etcd does not depend on it',
     line,
   }))
   return [...ofKeys, ...ofSchema, ...ofUnits, ...ofFiles, ...ofDataDirs].map((one) => ({

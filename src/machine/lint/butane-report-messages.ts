@@ -1,6 +1,8 @@
 /** Our code, message and hint for each message that Butane or Ignition reports about a value. */
+
 import type { Issue } from '../../base/errors.ts'
 import { capitalize } from '../../base/text/capitalize.ts'
+import { LOCAL_NOT_READ } from '../ignition/translate.ts'
 
 /**
  * Maps a Butane or Ignition message to our code, message and hint. The code has no format prefix.
@@ -87,11 +89,10 @@ const REPORT_MAPPINGS: readonly ReportMapping[] = [
     hint: 'Keep one of the keys and remove the others.',
   },
   {
-    pattern: /^local file paths/,
+    pattern: /^etcdsim does not read local/,
     code: 'LOCAL_FILE',
-    message:
-      'etcdsim does not read local units, trees or configs. Run `butane --files-dir DIR` first.',
-    hint: 'Use the Ignition file that it prints as the user-data.',
+    message: LOCAL_NOT_READ,
+    hint: 'Use the Ignition file that it prints as the user-data. A merged config is not applied, so copy its entries into this one if etcd needs them.',
   },
   {
     pattern: /^path conflicts with systemd/,

@@ -7,6 +7,7 @@ import {
   rawRequestProgram,
 } from '../../etcd/client/raw-request.ts'
 import { replaceMemberVariable } from '../../etcd/client/v2-requests.ts'
+import { type CommandName, readCommand } from '../../etcd/etcdctl/command-line.ts'
 import { expandIdVariables, type MachineIdentity } from '../../etcd/etcdctl/id-variables.ts'
 import type { EtcdctlOptions } from '../../etcd/etcdctl/process-io.ts'
 import { etcdctl } from '../../etcd/etcdctl/program.ts'
@@ -84,12 +85,24 @@ export function withDefaultRoute(core: Core, current: Configuration, action: Act
   return { ...action, from, endpoints: [clientUrlOf(core, from)] }
 }
 
-export function runEtcdctl(core: Core, action: Of<'etcdctl'>): void {
-  const { id, tool, from, limitUs, keyRequest } = action
+const MEMBER_ID_COMMANDS: ReadonlySet<CommandName | undefined> = new Set([
+  'member remove',
+  'member update',
+  'member promote',
+  'move-leader',
+] as const)
+
+/** Returns the arguments and the input of a command, with the present values of their variables. */
+export function expandCommand(
+  core: Core,
+  action: Of<'etcdctl'>,
+): Pick<Of<'etcdctl'>, 'args' | 'input'> {
+  const { args, input, keyRequest } = action
+  if (keyRequest !== undefined) return { args, input }
   const findMachine = (name: string): MachineIdentity | undefined => {
     const number = core.hostNumbers.get(name)
     const config = number === undefined ? null : core.machine(number).config
-    if (config === null) return undefined
+    if (config === null || config.isAppHost) return undefined
     const { publicIpv4, names = [] } = config
     const hosts = [addressOf(config), ...(publicIpv4 === null ? [] : [publicIpv4]), ...names]
     const member = listRunningMembers(core).find(({ machine }) => machine === name)
@@ -97,10 +110,14 @@ export function runEtcdctl(core: Core, action: Of<'etcdctl'>): void {
   }
   const getRevision = () => findLeader(listRunningMembers(core))?.view.keys().v3?.revision ?? 0
   const scope = { findMachine, getRevision, addedMembers: core.addedMembers }
-  const expand = (text: string) =>
-    keyRequest === undefined ? expandIdVariables(text, scope) : text
-  const args = action.args.map(expand)
-  const input = expand(action.input)
+  const looksUpMembers = MEMBER_ID_COMMANDS.has(readCommand(action).name)
+  const expand = (text: string) => expandIdVariables(text, scope, looksUpMembers)
+  return { args: args.map(expand), input: expand(input) }
+}
+
+export function runEtcdctl(core: Core, action: Of<'etcdctl'>): void {
+  const { id, tool, from, limitUs, keyRequest } = action
+  const { args, input } = expandCommand(core, action)
   const endpoints = action.endpoints.map((url) => url.replace('http://', ''))
   const unexpanded = { ...(tool && { tool }), args: action.args, input: action.input }
   const { etcdVersion } = core.machineByName(from)

@@ -84,6 +84,18 @@ duration: 1s`)
     expect(() => addHosts(scenario, names)).toThrow('no free address for the host "app255"')
   })
 
+  test('leave their name to a step that grants a lease', () => {
+    const scenario = parse(`
+cluster: 1
+hosts: [alice]
+steps:
+  - { at: 5s, etcdctl: { run: lease grant 60, from: alice }, as: alice }
+  - { at: 6s, etcdctl: lease revoke $alice }
+duration: 7s`)
+
+    expect(runScenario(scenario).failures).toEqual([])
+  })
+
   test('have no member ID', () => {
     const steps = 'steps: [{ at: 1s, etcdctl: member remove $alice }]'
 

@@ -74,6 +74,16 @@ duration: 6s`),
   expect(run.failures).toEqual([])
 })
 
+test('a machine in a value stands for the ID of its member', () => {
+  const steps = 'steps: [{ at: 5s, etcdctl: put /id $m1 }]'
+  const run = Simulation.start(parse(`cluster: 1\n${steps}\nduration: 6s`))
+
+  run.runUntil(6e6)
+
+  const view = run.members()[0]?.view
+  expect(view?.getV3?.('/id')).toBe(view?.id)
+})
+
 describe('a step in place of an ID', () => {
   const ADD =
     '{ at: 5s, etcdctl: "member add m2 --learner --peer-urls=http://10.0.0.9:2380", as: add }'

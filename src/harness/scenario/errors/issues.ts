@@ -308,7 +308,7 @@ const ISSUES = {
   SCENARIO_UNSUPPORTED_FORMAT: defineIssue<{ name: string }>({
     message: (d) => `Unsupported etcdctl output format "${d.name}".`,
     hint: () =>
-      'Remove -w to use the simple format. For revisions and the other fields, post the request to the JSON gateway: curl: { method: POST, url: "http://leader:2379/v3/kv/range", body: \'{"key": "Zm9v"}\' }.',
+      'Remove -w to use the simple format. The JSON gateway has the same data, at paths such as /v3/kv/range, /v3/cluster/member/list and /v3/maintenance/status. For example, curl: { method: POST, url: "http://leader:2379/v3/kv/range", body: \'{"key": "Zm9v"}\' }.',
   }),
   SCENARIO_WATCH_PROGRAM: defineIssue<object>({
     message: () =>
