@@ -1,4 +1,4 @@
 FROM node:22-slim
-COPY etcdsim-1.2.0.tgz /tmp/
-RUN npm install --global /tmp/etcdsim-1.2.0.tgz
+COPY etcdsim-1.3.0.tgz /tmp/
+RUN npm install --global /tmp/etcdsim-1.3.0.tgz
 USER node

@@ -31,7 +31,7 @@ spec:
       securityContext: { fsGroup: 1000 }
       containers:
         - name: etcdsim
-          image: registry.example.com/etcdsim:1.2.0
+          image: registry.example.com/etcdsim:1.3.0
           workingDir: /results
           env:
             - { name: SEEDS, value: 1..1000000 }
