@@ -263,7 +263,7 @@ const assertionFields = {
     .boolean()
     .optional()
     .describe(
-      'Whether the intended members form one cluster, in which a write and a read through any member succeed once the faults have ended. The page on the verdict defines it under "Healthy".',
+      'Whether all machines that are meant to be members form one working cluster. If the faults have ended and the cluster is healthy, a write and a read through any member succeed. The exact rules are in the section "Healthy" of the page "The verdict of a run".',
     ),
   leader: machineNameSchema
     .optional()
@@ -279,7 +279,9 @@ const assertionFields = {
   members: z
     .array(machineNameSchema)
     .optional()
-    .describe('Exactly these machines are in the member list of `on`, or of the leader.'),
+    .describe(
+      "The leader's member list has exactly these machines. With `on`, that machine's member list is checked instead.",
+    ),
   registry: z
     .array(machineNameSchema)
     .optional()
@@ -291,15 +293,17 @@ const assertionFields = {
   on: oneOrMoreNamesSchema
     .optional()
     .describe(
-      'The machine that journal, exit-code, store and members refer to. With a list, the expectation is checked for each. If a machine runs several etcd processes, the leader or else the oldest follower is used.',
+      'The machine that journal, exit-code, store and members refer to. With a list, the expectation is checked for each. If a machine runs several etcd processes, the assertion refers to the one that is leader. If none is, it refers to the oldest follower.',
     ),
   source: stringSchema
     .optional()
-    .describe('The journal source, such as systemd. etcd includes etcd2 and etcd-wrapper.'),
+    .describe(
+      'Searches only the lines from this source, such as `systemd`. The source `etcd` also covers the lines of `etcd2` and `etcd-wrapper`.',
+    ),
   journal: textMatcher
     .optional()
     .describe(
-      'Searches the journal for a line. A plain string is a substring, as in grep. Under `never`, write `{ contains: text }`.',
+      'Searches the journal for a line. A plain string is a substring, as in grep. Under `never`, a plain string is not allowed, so write `{ contains: text }`.',
     ),
   'exit-code': z
     .int()
@@ -307,7 +311,7 @@ const assertionFields = {
     .max(255)
     .optional()
     .describe(
-      'etcd exited with this code, optionally `on` a machine. With `response`, the exit code of that etcdctl step.',
+      'etcd has exited with this code. Add `on` to require that on a particular machine. Together with `response`, it checks the exit code of that etcdctl step instead.',
     ),
   program: stringSchema.optional().describe('The program that exit-code refers to. Default: etcd.'),
   response: stringSchema
@@ -324,12 +328,12 @@ const assertionFields = {
   body: textMatcher
     .optional()
     .describe(
-      'The HTTP response body. A plain string must match exactly, but for a final newline.',
+      'The HTTP response body. A plain string must match exactly, except that a final newline is ignored.',
     ),
   output: textMatcher
     .optional()
     .describe(
-      'The etcdctl output, including errors. A plain string must match exactly, but for a final newline.',
+      'The etcdctl output, including errors. A plain string must match exactly, except that a final newline is ignored.',
     ),
   value: textMatcher
     .nullable()
@@ -344,7 +348,7 @@ const assertionFields = {
     .record(z.string(), textMatcher.nullable())
     .optional()
     .describe(
-      'The member `on` is running and has these values locally, by v3 or v2 key. null asserts that the key does not exist.',
+      'The member named in `on` is running, and its own copy of the store has these keys and values. The keys may be v3 or v2 keys. null asserts that the key does not exist.',
     ),
   violated: enumHintSchema(invariants)
     .optional()
@@ -352,13 +356,15 @@ const assertionFields = {
   holds: enumHintSchema(invariants).optional().describe('An invariant that must not be violated.'),
   diagnosis: enumHintSchema(diagnoses)
     .optional()
-    .describe('This named condition has held at some time, optionally `on` a machine.'),
+    .describe(
+      'etcdsim has made this diagnosis at some time in the run. Add `on` to require it on a particular machine.',
+    ),
   linearizable: z.boolean().optional().describe('Whether the client history is linearizable.'),
   'stale-reads': z
     .boolean()
     .optional()
     .describe(
-      'Whether `linearizable` lets a v2 read without quorum=true return an old value. A v3 read may do so only if it is serializable. Default: true.',
+      'If true, the `linearizable` check accepts an old value from a v2 read that lacks quorum=true. This key does not affect v3, where only a serializable read may return an old value. Default: true.',
     ),
   event: pattern
     .optional()
@@ -376,19 +382,21 @@ const expectation = z.strictObject({
   by: durationSchema
     .optional()
     .describe(
-      'The assertions must hold at some time up to this one. A state must become true after the last fault in the window, or be true at this time.',
+      'The assertions must hold at some moment up to this deadline. An assertion about state, such as `leader`, has a stricter rule. It must either be true at the deadline, or become true after the last fault in the window has started. For example, a leader from before the fault does not satisfy `leader: any` if it steps down before the deadline.',
     ),
   at: durationSchema.optional().describe('The assertions must hold at exactly this time.'),
   always: z
     .union([enumHintSchema(invariants), z.strictObject(assertionFields)])
     .optional()
     .describe(
-      'The assertions must hold throughout the window. The name of an invariant is short for `holds`.',
+      'The assertions must hold throughout the window. `always: election-safety` is short for `always: { holds: election-safety }`, and likewise for any other invariant.',
     ),
   never: z
     .union([enumHintSchema(invariants), z.strictObject(assertionFields)])
     .optional()
-    .describe('One assertion, which must hold at no time in the window.'),
+    .describe(
+      'The assertion must be false throughout the window. `never` takes only one assertion.',
+    ),
   since: stringSchema
     .optional()
     .describe(
@@ -401,7 +409,9 @@ const expectation = z.strictObject({
     ),
   tolerance: durationSchema
     .optional()
-    .describe('For always and never: the state may be wrong for at most this long at a time.'),
+    .describe(
+      'For always and never: allows gaps of up to this length in which the expectation does not hold. The limit applies to each gap separately.',
+    ),
   ...assertionFields,
 })
 
@@ -425,7 +435,7 @@ export const stepSchema = z.strictObject({
     .union([pattern, z.array(pattern).min(1)])
     .optional()
     .describe(
-      'Delays the step from `at` until this event, or these events in order. In the step, event-machine names the machine of the event, and event-peer the host in its field `to` or `peerMachine`.',
+      "Makes the step wait for an event, starting at the time `at`. With a list, the step waits for each event in turn. In the step, `event-machine` stands for the machine on which the event occurred. `event-peer` stands for the other host involved, which is in the event's field `to` or `peerMachine`.",
     ),
   nth: z.int().min(1).optional().describe('Which occurrence of `when` to wait for. Default: 1.'),
   after: durationSchema.optional().describe('Time from the event to the step. Default: 0s.'),
@@ -441,13 +451,13 @@ export const stepSchema = z.strictObject({
     .max(100_000)
     .optional()
     .describe(
-      'Sends a request this many times in all, and needs `every`. The requests do not wait for each other, and the step fails if any of them does. `when` delays only the first, and a role is selected once. Cannot be combined with `as`.',
+      'Sends a request this many times in all, and needs `every`. The requests do not wait for each other, and the step fails if any of them does. With `when`, only the first request waits for the event. A role such as `leader` is looked up once, so all requests use the same machine. Cannot be combined with `as`.',
     ),
   every: durationSchema.optional().describe('Time from one request of `repeat` to the next.'),
   duration: faultDurationSchema
     .optional()
     .describe(
-      'How long a fault lasts. Default: until it is healed. `forever` is the same, except that audits leave out the members whose machine, or whose link to the leader, it affects. If that is every member, they leave out none.',
+      'How long a fault lasts. Default: until it is healed. `forever` also lasts until it is healed, and tells an `audit` not to expect the affected members to work. The audit skips a member if the fault affects its machine or its link to the leader. If that would skip every member, the audit checks them all.',
     ),
   as: stringSchema
     .optional()

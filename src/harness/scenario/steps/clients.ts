@@ -25,7 +25,7 @@ import { resolveTimeout } from './request-target.ts'
 const curl = z
   .strictObject({
     url: stringSchema.describe(
-      'The URL, such as http://10.10.10.1:2379/health. In /v2/members/$m3, the variable is the ID of the member on m3.',
+      'The URL, such as http://10.10.10.1:2379/health. In a path such as /v2/members/$m3, `$m3` stands for the member ID of m3.',
     ),
     from: machineNameSchema
       .optional()

@@ -28,13 +28,13 @@ export const CONNECTION_STEPS = {
   'half-open': defineInstantStep(
     hostStep(
       'half-open',
-      "Closes the server's end of the connections from and to these hosts, silently. A client finds out only when it next sends, so a watch without keepalive waits for ever. etcdctl pings every 10s.",
+      "Closes the server's end of every connection from or to these hosts, without telling the client. A client finds out only when it next sends, so a watch without keepalive waits for ever. etcdctl pings every 10s.",
     ),
   ),
   'idle-drop': defineFaultStep(
     hostStep(
       'idle-drop',
-      'A middlebox, such as a NAT gateway, forgets the connections from and to these hosts that have been idle for 1s. It drops their packets while the fault lasts, and afterwards resets a connection when the client sends.',
+      'Simulates a middlebox, such as a NAT gateway, that forgets idle connections. It affects each connection from or to these hosts that has been idle for 1s. While the fault lasts, the packets of such a connection are dropped. After the fault, the connection is reset as soon as the client sends on it.',
     ),
   ),
 }

@@ -40,12 +40,12 @@ const longForm = z.strictObject({
   from: machineNameSchema
     .optional()
     .describe(
-      'The machine that runs etcdctl. Default: the first machine in `to`. Without `to`, the operator if a machine boots by itself and is set up to run etcd, or else the first machine, or the first voter once that has been removed.',
+      'The machine that runs etcdctl. Default: the first machine in `to`. If `to` is not set either, etcdctl runs on `operator`, a client host outside the cluster. The exception is a scenario in which no machine boots and starts etcd by itself. There, etcdctl runs on the first machine, or on the first voter if that machine has been removed from the cluster.',
     ),
   to: machineNamesSchema
     .optional()
     .describe(
-      'The members to use as endpoints. Default: the machine in `from`, but all current voters if that is the operator or is listed in `hosts`.',
+      'The members to use as endpoints. By default, etcdctl contacts the member on the machine on which it runs. On `operator` or on one of the `hosts`, which have no member, it uses all current voters.',
     ),
   timeout: durationSchema.optional().describe('Same as --command-timeout. Default: 5s.'),
   input: stringSchema
@@ -58,7 +58,7 @@ type LongForm = z.output<typeof longForm>
 const etcdctl = z
   .union([stringSchema, z.array(stringSchema).min(1), longForm])
   .describe(
-    'Runs an etcdctl v3 command (etcd 3.x). `$name` expands to an ID. For a machine, it is that of its member. For a step, it is that of its lease (`lease grant`, `lock`, `elect`, or `put` with `ttl`) or of the member that its `member add` has added. `$revision` expands to the current revision of the leader.',
+    "Runs an etcdctl v3 command (etcd 3.x). The command can contain variables. A machine's name, as in `$m2`, expands to the ID of that machine's member. A step's name, as in `$x` for a step with `as: x`, expands to the ID of what that step created. This is a lease for `lease grant`, `lock`, `elect` and a `put` with `ttl`, and a member for `member add`. `$revision` expands to the current revision of the leader.",
   )
 
 const etcdutl = z

@@ -45,7 +45,7 @@ const commonFields = {
   to: machineNamesSchema
     .optional()
     .describe(
-      'The member that receives the request or, with v3, a list of members to try. Default: the machine in `from`, or else the leader (v2) or the endpoints of an `etcdctl` step (v3).',
+      'The member that receives the request or, with v3, a list of members to try. Default: the machine in `from`. If `from` is not set either, a v2 request goes to the leader, and a v3 request uses the same endpoints as an `etcdctl` step.',
     ),
   timeout: durationSchema
     .optional()
@@ -121,7 +121,7 @@ const watch = z
       .describe('Reports the first change from this revision (v3) or index (v2) on.'),
   })
   .describe(
-    'Waits for the next change of a key. With v3, it can report the last write before it if it has to reconnect, as the Go client does. To see every change, use `etcdctl: watch KEY`.',
+    'Waits for the next change of a key. If a v3 watch has to reconnect, it may instead report the last write from before the watch began, as the Go client does. To see every change, use `etcdctl: watch KEY`.',
   )
 
 /** The fields of a `put`, `get`, `delete` or `watch` step. */

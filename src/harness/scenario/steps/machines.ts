@@ -98,7 +98,7 @@ const bootStep = <K extends 'boot' | 'reboot'>(kind: K, description: string) => 
             .array(stringSchema)
             .optional()
             .describe(
-              'Flags to append to those of etcd. They last until the next `flags` or `etcd`, so `[]` removes them.',
+              "Flags to append to etcd's command line. They stay in effect until a later step sets `flags` or `etcd`, so `flags: []` removes them.",
             ),
           etcd: etcdServiceSchema
             .optional()
@@ -207,7 +207,7 @@ export const MACHINE_STEPS = {
   boot: defineInstantStep(
     bootStep(
       'boot',
-      'Powers on machines that are off, or that are shutting down once they are off.',
+      'Powers on machines that are off. If a machine is still shutting down, it boots as soon as it is off.',
     ),
   ),
   stop: defineFaultStep(
@@ -227,7 +227,7 @@ export const MACHINE_STEPS = {
             .enum(MEMBER_FILES)
             .optional()
             .describe(
-              'Deletes only one kind of file, from the data directory with which etcd last started. `snapshot` means the `.snap` and `.snap.db` files. Not on etcd 0.4. Default: the whole disk.',
+              'Deletes only one kind of file, from the data directory with which etcd last started. `snapshot` means the `.snap` and `.snap.db` files. This key is not available on etcd 0.4. Default: the whole disk.',
             ),
         }),
       ])
@@ -263,7 +263,7 @@ export const MACHINE_STEPS = {
         }),
       ])
       .describe(
-        'Restores the latest backup of the disk of this machine, or of the machine in `of`. A member then forgets its later votes and entries, which can violate the invariants of Raft. To go back to a backup, use `snapshot restore`.',
+        "Replaces a machine's disk with its latest backup from `backup-disk`. With `of`, the step uses the backup of another machine. The member forgets the votes and log entries since the backup, which can violate the invariants of Raft. The safe way to restore a cluster is `etcdutl snapshot restore`.",
       ),
     resolve(step, input) {
       if (typeof input === 'string' || Array.isArray(input)) {
@@ -320,7 +320,7 @@ export const MACHINE_STEPS = {
         to: etcdVersionSchema.describe('The version to install.'),
       })
       .describe(
-        'Installs a newer or older etcd. A running etcd of another version restarts with the same settings.',
+        'Installs a newer or older etcd. If the machine is running a different version, etcd restarts as the new version, with the same settings.',
       ),
     resolve(step, { machine: names, to }) {
       const { context, path } = step
@@ -350,7 +350,7 @@ export const MACHINE_STEPS = {
             .enum(['kept', 'unsynced-lost', 'torn', 'wiped'])
             .optional()
             .describe(
-              'What survives: all writes, only those that were synced, the same with a partly written record at the end, or nothing. Default: kept.',
+              'What is left on the disk. `kept` keeps all writes, and `unsynced-lost` keeps only those that were synced. `torn` is like `unsynced-lost`, but leaves a partly written record at the end. `wiped` leaves nothing. Default: kept.',
             ),
         }),
       ])
@@ -378,11 +378,11 @@ export const MACHINE_STEPS = {
           .enum(DISK_FILES)
           .optional()
           .describe(
-            'Slows only one kind of file. A commit of the `database` has two fsyncs. With `defrag`, a defragmentation takes `by` longer, and with `snapshot`, so does saving a snapshot that the member takes or receives. etcd 0.4 has only the `wal`. Default: the WAL and the database.',
+            'Slows only one kind of file. A commit of the `database` has two fsyncs. With `defrag`, the latency is added once to each defragmentation. With `snapshot`, it is added once each time the member saves a snapshot, whether its own or one from the leader. etcd 0.4 has only the `wal`. Default: the WAL and the database.',
           ),
       })
       .describe(
-        'Adds latency to the fsyncs on a machine. An fsync that has begun keeps its whole delay when the fault ends.',
+        'Adds latency to the fsyncs on a machine. If the fault ends during an fsync, that fsync still takes the whole added time.',
       ),
     resolve(step, { machine: names, by, file }) {
       const { context, path } = step
@@ -426,7 +426,7 @@ export const MACHINE_STEPS = {
         }),
       ])
       .describe(
-        'Sends a signal to etcd, or to another program. The machine stays on, and systemd restarts a service. After SIGTERM, etcd 3.5 and later waits up to 7s for open requests and watches. The program `app` is the applications of a test, which restart after 1s.',
+        'Sends a signal to etcd, or to another program. The machine stays on, and systemd restarts a service. After SIGTERM, etcd 3.5 and later waits up to 7s for open requests and watches. With `program: app`, the signal goes to the applications that a test runs on the machine. They restart after 1s.',
       ),
     resolve(step, input) {
       const defaults = { program: 'etcd', signal: 'SIGKILL' } as const
@@ -461,7 +461,7 @@ export const MACHINE_STEPS = {
         }),
       ])
       .describe(
-        'Starts a program without a systemd unit. A second etcd needs its own name, data directory and ports. `start: m1` repeats the last `start` of that machine, once its program has ended.',
+        'Starts a program without a systemd unit. A second etcd needs its own name, data directory and ports. The short form `start: m1` runs the same program as the previous `start` step on m1. That program must have ended.',
       ),
     resolve(step, input) {
       if (typeof input === 'string' || Array.isArray(input)) {
@@ -501,7 +501,7 @@ export const MACHINE_STEPS = {
           .describe('Clock drift in parts per million. Default: 0.'),
       })
       .describe(
-        'Shifts a clock and sets its drift. Without "as" or "duration", it replaces the drift of earlier steps, which `drift: 0` removes.',
+        'Shifts a clock and sets its drift. If the step has neither `as` nor `duration`, its drift replaces the drift that earlier steps have set. Such a step with `drift: 0` therefore stops the clock from drifting.',
       ),
     resolve(step, { machine: names, by, drift: driftPpm = 0 }) {
       const byUs =
@@ -524,7 +524,7 @@ export const MACHINE_STEPS = {
         as: stringSchema.describe('The alias.'),
       })
       .describe(
-        'Defines an alias for the current leader, its first follower or all followers, for use in later steps. `crash: leader` with `as` also defines one.',
+        'Gives a name, or alias, to the machines that have a role now, so that later steps can refer to them. The role `follower` selects the first follower. A step such as `{ crash: leader, as: old }` also defines an alias.',
       ),
     resolve({ context }, { role, as: name }) {
       if (context.roles !== null) declareAlias(context.roles, name, role)

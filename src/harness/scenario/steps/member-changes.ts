@@ -41,14 +41,14 @@ const join = z
     }),
   ])
   .describe(
-    'Makes a machine a new member: erases its disk, runs `etcdctl member add` and starts its etcd with the new member list, which it keeps across restarts. etcd 0.4 joins through discovery or its peers.',
+    "Adds a machine to the cluster as a new member. The step erases the machine's disk, runs `etcdctl member add`, and starts etcd there with the new member list. The machine keeps that configuration across restarts. On etcd 0.4, the machine joins through discovery or through its peers instead.",
   )
 
 export const MEMBER_CHANGE_STEPS = {
   join: defineInstantStep({ schema: join, resolve: resolveJoin, serialize: serializeJoin }),
   promote: defineInstantStep({
     schema: change.describe(
-      'Makes a learner a voter: repeats `etcdctl member promote` until the learner has caught up. It waits for an earlier `join` of the machine, and succeeds for a member that is a voter already. etcd 0.4 has no learners.',
+      "Makes a learner a voter: repeats `etcdctl member promote` until the learner has caught up. If the machine's `join` is still in progress, the step waits for it. If the member is already a voter, the step succeeds. etcd 0.4 has no learners.",
     ),
     resolve(step, input) {
       rejectLearners(step, step.path, 'Remove the step, or use etcd 3.')
@@ -58,14 +58,14 @@ export const MEMBER_CHANGE_STEPS = {
   }),
   'remove-member': defineInstantStep({
     schema: change.describe(
-      'Takes a member out of the cluster: repeats `etcdctl member remove`, or the admin request of etcd 0.4, until a leader no longer lists it. It succeeds for a machine that is not a member. The machine stays on and keeps its disk, so a running etcd 0.4 stands by and joins again if there is room. The only voter is not removed.',
+      "Removes a member from the cluster. The step repeats `etcdctl member remove` until a leader no longer lists the member. On etcd 0.4, it uses the admin API instead. If the machine is not a member, the step succeeds. The step never removes the cluster's only voter. The machine stays on and keeps its disk. A removed etcd 0.4 therefore becomes a standby, and joins again if the cluster has room.",
     ),
     resolve: (step, input) => resolveChange(step, input, { kind: 'remove-member' }),
     serialize: (action: ActionOfKind<'remove-member'>) => serializeChange(action),
   }),
   'replace-member': defineFaultStep({
     schema: machines.describe(
-      'Removes a member, powers its machine off and erases its disk. When the fault ends, the machine joins again as a new member. The only voter is not removed until there is another.',
+      "Removes a member, powers its machine off and erases its disk. When the fault ends, the machine joins again as a new member. If the member is the cluster's only voter, the removal waits until there is a second voter.",
     ),
     resolve: (step, names) =>
       forEachMachine(step, names, (machine) => ({ kind: 'replace-member', machine })),

@@ -151,7 +151,7 @@ export const NETWORK_STEPS = {
     schema: z
       .strictObject(linkFields)
       .describe(
-        'Drops all packets in one direction. TCP then gets no acknowledgements, so the other direction stalls too: what `to` writes on a connection gets through for 200 ms from its next write. To keep the other direction working, use `hold`.',
+        'Drops all packets in one direction. TCP then gets no acknowledgements, so the other direction soon stalls too. On each connection, data from `to` gets through for only 200 ms, counted from its first write after the fault starts. To keep the other direction working, use `hold`.',
       ),
     resolve: (step, input) =>
       resolveLinks(step, input).map((link) => ({ kind: 'partition-oneway', ...link })),
@@ -188,7 +188,7 @@ export const NETWORK_STEPS = {
     schema: z
       .union([z.literal(true), stringSchema, z.array(stringSchema).min(1)])
       .describe(
-        '`true` ends every fault: links and disks recover, and machines that were crashed, stopped or paused run again. A name, or a list of names, ends the faults that have it as their `as`.',
+        '`true` ends every fault: links and disks recover, and machines that were crashed, stopped or paused run again. To end only some faults, give their names. For example, `heal: cut` ends the fault whose step has `as: cut`.',
       ),
     resolve: (_, names) =>
       names === true ? { kind: 'heal' } : [names].flat().map((id) => ({ kind: 'heal', id })),
@@ -198,7 +198,7 @@ export const NETWORK_STEPS = {
     schema: z
       .literal(true)
       .describe(
-        'Ends every fault, like `heal: true`, and lets no generated fault start afterwards, nor one that waits for an event. It also disarms a `drop-message`. Use it before a test reads the final state.',
+        'Ends every fault, like `heal: true`, and also prevents later ones. No generated fault starts after this step. A fault that is still waiting for its `when` event is cancelled, and so is a `drop-message` that has not dropped its message yet. Use it before a test reads the final state.',
       ),
     resolve: () => ({ kind: 'heal', isFinal: true }),
     serialize: (_: ActionOfKind<'heal'>) => true as const,
@@ -223,7 +223,7 @@ export const NETWORK_STEPS = {
         replay: durationSchema
           .optional()
           .describe(
-            'Each connection waits for a random time of up to this long, and then delivers its packets with their original spacing, compressed into this time. Default: 0s, all at once.',
+            'Spreads out the delivery when the fault ends. Each connection first waits for a random time of up to `replay`. It then delivers its packets over a period of `replay`, with the gaps between them shortened in proportion. Default: 0s, which delivers all packets at once.',
           ),
       })
       .describe(

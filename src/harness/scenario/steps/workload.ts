@@ -28,7 +28,7 @@ const minMembersSchema = z
   .min(1)
   .optional()
   .describe(
-    'Members that the cluster must have at the end. `membership` operations remove any member, but leave this many of the initial ones. Default: 1.',
+    'The smallest number of members that the cluster must have at the end. The `membership` operations of a workload remove random members, but always keep at least this many of the initial members. Default: 1.',
   )
 
 const workload = z
@@ -39,7 +39,7 @@ const workload = z
       .min(1)
       .optional()
       .describe(
-        'The members to call. Default: the current voters at the time of each request. With `membership` in the mix, all machines but the joiners.',
+        'The members to call. Default: the current voters at the time of each request. If `mix` has `membership`, the default is all machines except the `joiners`.',
       ),
     clients: z
       .int()
@@ -65,7 +65,7 @@ const workload = z
       .array(joiner)
       .optional()
       .describe(
-        'Spare machines that membership operations add. Each boots once it is a member. Its etcd exits if the members change meanwhile or if it is removed, so set `allow-etcd-failure`. After the last, they add and remove learners that never start, and the audit removes any that is left.',
+        'Spare machines that the `membership` operations add to the cluster. Each machine boots after it has been added. Its etcd exits if the member list changes while it starts, or if it is removed later, so set `allow-etcd-failure` in the scenario. Once all these machines have been used, the operations add and remove learners that never start. The final audit removes any such learner that is left.',
       ),
   })
   .describe(
@@ -79,20 +79,22 @@ const audit = z
       to: oneOrMoreNamesSchema
         .optional()
         .describe(
-          'Audits only these machines, given by name. Default: all. A machine that is off is skipped in either case, and so is one that a fault with `duration: forever` affects.',
+          'Audits only these machines, given by name. Default: all. The audit always skips a machine that is off, or that is affected by a fault with `duration: forever`.',
         ),
       'min-members': minMembersSchema,
       mix: mixSchema.describe(
-        'The `mix` of an earlier workload. With `auth` the audit logs in as that workload did, and with `auth`, `alarm` or `v2` it also reads that state.',
+        'The `mix` of an earlier workload. If the mix has `auth`, the audit logs in as that workload did. If it has `auth`, `alarm` or `v2`, the audit also reads the auth settings, the alarms or the v2 keys.',
       ),
       ttl: z
         .boolean()
         .optional()
-        .describe('Whether it creates a key or a lease that soon expires. Default: true.'),
+        .describe(
+          'Whether the audit also creates a key or a lease that soon expires. Default: true.',
+        ),
     }),
   ])
   .describe(
-    'Starts a check that the cluster works. It waits until the members follow one leader, and then writes and reads the key k/audit through every voter whose machine is on. It tries until the run ends, and then fails. Ends with the event workload.finished.',
+    'Starts a check that the cluster works. It waits until the members follow one leader, and then writes and reads the key k/audit through every voter whose machine is on. It keeps retrying, and fails if it has not succeeded by the end of the run. Ends with the event workload.finished.',
   )
 
 export const WORKLOAD_STEPS = {
