@@ -242,7 +242,7 @@ const cluster = z
 const pattern = z
   .looseObject({ kind: enumHintSchema(EVENT_KINDS).describe('The kind of event.') })
   .describe(
-    'Event fields to match. Each is an exact value, { contains: substring }, or { matches: regular expression }. Numbers are matched in decimal. `machine` may be an alias, a list of machines or, in `when`, a role.',
+    'Event fields to match. For each field, give an exact value, `{ contains: substring }` or `{ matches: regular expression }`. Numbers are matched in decimal. `machine` may be an alias, a list of machines or, in `when`, a role.',
   )
 
 const textMatcher = z.union([
@@ -369,7 +369,7 @@ const assertionFields = {
   event: pattern
     .optional()
     .describe(
-      'An event with these fields occurred. Each is an exact value, { contains: substring }, or { matches: regular expression }.',
+      'An event with these fields occurred. For each field, give an exact value, `{ contains: substring }` or `{ matches: regular expression }`.',
     ),
   count: z
     .int()
@@ -461,7 +461,7 @@ export const stepSchema = z.strictObject({
     ),
   as: stringSchema
     .optional()
-    .describe('A name for the step, used by `response`, `since` and `until`, and by heal.'),
+    .describe('A name by which `response`, `since`, `until` and `heal` can refer to the step.'),
   'allow-failure': z
     .boolean()
     .optional()

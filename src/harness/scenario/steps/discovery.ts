@@ -24,7 +24,11 @@ const responseFields = {
     .describe(
       'The request path, compared without its query. A leading * matches any prefix. Default: any.',
     ),
-  nth: z.int().min(1).optional().describe('Which matching request from now on. Default: 1.'),
+  nth: z
+    .int()
+    .min(1)
+    .optional()
+    .describe('Which of the matching requests to affect, counted from this step. Default: 1.'),
 }
 
 type ResponseSelector = z.output<z.ZodObject<typeof responseFields>>
@@ -61,7 +65,7 @@ export const DISCOVERY_STEPS = {
     schema: z
       .enum(['up', 'refusing', 'silent', 'hanging', 'storage-down', 'unknown-host'])
       .describe(
-        'Sets the state of the discovery service. `refusing` resets connections, `silent` drops packets, `hanging` never responds, `storage-down` has lost its own etcd, and `unknown-host` has no DNS record.',
+        'Sets the state of the discovery service. With `refusing`, the service resets connections. With `silent` it drops packets, and with `hanging` it never responds. With `storage-down`, it has lost the etcd in which it stores its data. With `unknown-host`, its name has no DNS record.',
       ),
     resolve(step, state) {
       requireDiscovery(step)

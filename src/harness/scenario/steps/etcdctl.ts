@@ -58,7 +58,7 @@ type LongForm = z.output<typeof longForm>
 const etcdctl = z
   .union([stringSchema, z.array(stringSchema).min(1), longForm])
   .describe(
-    "Runs an etcdctl v3 command (etcd 3.x). The command can contain variables. A machine's name, as in `$m2`, expands to the ID of that machine's member. A step's name, as in `$x` for a step with `as: x`, expands to the ID of what that step created. This is a lease for `lease grant`, `lock`, `elect` and a `put` with `ttl`, and a member for `member add`. `$revision` expands to the current revision of the leader.",
+    "Runs an etcdctl v3 command (etcd 3.x). The command can contain variables. A machine's name, as in `$m2`, expands to the ID of that machine's member. A step's name, as in `$x` for a step with `as: x`, expands to the ID of what that step created. For `member add`, that is the new member. For `lease grant`, `lock`, `elect` or a `put` with `ttl`, it is the lease. `$revision` expands to the current revision of the leader.",
   )
 
 const etcdutl = z

@@ -45,7 +45,7 @@ const commonFields = {
   to: machineNamesSchema
     .optional()
     .describe(
-      'The member that receives the request or, with v3, a list of members to try. Default: the machine in `from`. If `from` is not set either, a v2 request goes to the leader, and a v3 request uses the same endpoints as an `etcdctl` step.',
+      'The member that receives the request. With v3, this can also be a list of members to try. Default: the machine in `from`. If `from` is not set either, a v2 request goes to the leader, and a v3 request uses the same endpoints as an `etcdctl` step.',
     ),
   timeout: durationSchema
     .optional()

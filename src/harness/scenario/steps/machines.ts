@@ -426,7 +426,7 @@ export const MACHINE_STEPS = {
         }),
       ])
       .describe(
-        'Sends a signal to etcd, or to another program. The machine stays on, and systemd restarts a service. After SIGTERM, etcd 3.5 and later waits up to 7s for open requests and watches. With `program: app`, the signal goes to the applications that a test runs on the machine. They restart after 1s.',
+        'Sends a signal to etcd, or to another program. The machine stays on. If the program is a systemd service, systemd restarts it. After SIGTERM, etcd 3.5 and later waits up to 7s for open requests and watches. With `program: app`, the signal goes to the applications that a test runs on the machine. They restart after 1s.',
       ),
     resolve(step, input) {
       const defaults = { program: 'etcd', signal: 'SIGKILL' } as const
@@ -461,7 +461,7 @@ export const MACHINE_STEPS = {
         }),
       ])
       .describe(
-        'Starts a program without a systemd unit. A second etcd needs its own name, data directory and ports. The short form `start: m1` runs the same program as the previous `start` step on m1. That program must have ended.',
+        'Starts a program without a systemd unit. A second etcd needs its own name, data directory and ports. The short form `start: m1` runs the same program as the previous `start` step on m1. It has no effect if that program is still running.',
       ),
     resolve(step, input) {
       if (typeof input === 'string' || Array.isArray(input)) {

@@ -96,7 +96,7 @@ const dnsSchema = z
       .describe(`The wrong IPv4 address. Default: ${UNUSED_ADDRESS}, at which nothing answers.`),
   })
   .describe(
-    'Breaks DNS lookups. Established connections need none, so they are not affected. The latest matching fault applies.',
+    'Breaks DNS lookups. Established connections need no lookup, so they are not affected. If several `dns` faults match a lookup, the latest one applies.',
   )
 
 function resolveDns(
@@ -223,11 +223,11 @@ export const NETWORK_STEPS = {
         replay: durationSchema
           .optional()
           .describe(
-            'Spreads out the delivery when the fault ends. Each connection first waits for a random time of up to `replay`. It then delivers its packets over a period of `replay`, with the gaps between them shortened in proportion. Default: 0s, which delivers all packets at once.',
+            'Spreads out the delivery when the fault ends. Each connection first waits for a random time of up to `replay`. It then delivers its packets with their original spacing, sped up if necessary so that they all fit into a period of `replay`. Default: 0s, which delivers all packets at once.',
           ),
       })
       .describe(
-        'Keeps all packets in one direction, and delivers them in order when the fault ends.',
+        'Holds back all packets in one direction, and delivers them in order when the fault ends.',
       ),
     resolve(step, { replay = '0s', ...ends }) {
       const replayUs = resolveDuration(step.context, [...step.path, 'replay'], replay)

@@ -69,7 +69,7 @@ const workload = z
       ),
   })
   .describe(
-    'Starts clients that send random requests, followed by an audit. Ends with the event workload.finished.',
+    'Starts clients that send random requests. After they stop, an `audit` checks that the cluster still works. The event workload.finished marks the end of that audit.',
   )
 
 const audit = z
