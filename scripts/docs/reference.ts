@@ -282,7 +282,7 @@ const diagnosesPage = (): string =>
     'A *diagnosis* is a problem that etcdsim recognizes in a run, such as a lost quorum. The [report](report.md) lists each occurrence among its events, and a scenario can expect one with the assertion `diagnosis`. A diagnosis is a fact about the run, and need not be the reason why the run failed. For causes and fixes, see [Troubleshooting](../troubleshooting/README.md).',
     'Three diagnoses last for some time: `incomplete-cluster`, `quorum-lost` and `split-brain`. The report shows when each begins and when it ends. While a cluster is first forming, `quorum-lost` can begin only after a member has bootstrapped, and is ignored if it ends within a second.',
     'The other diagnoses happen at one moment. If the same one keeps recurring on a machine, the report lists it only once. For example, an etcd that fails with a stale token on every restart gets one `stale-token` row. The diagnosis can be listed again after a step has acted on that machine, or after any fault has ended.',
-    'In the table, a "listed machine" is one in a cluster\'s member list. "The machine" is the machine that has the problem. In an assertion, you can name it with `on`.',
+    'In the table, "the machine" is the machine that has the problem. In an assertion, you can name it with `on`. A "listed machine" is one that is in a cluster\'s member list.',
     table(
       ['Name', 'Definition'],
       Object.entries(DIAGNOSES).map(([name, text]) => [code(name), escapeText(text)]),
