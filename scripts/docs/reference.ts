@@ -121,13 +121,13 @@ function stepsPage(): string {
   ]
   return page(
     'Steps',
-    'Each item of `steps` has one of the step types below, such as `crash` or `put`. It can also have the keys in the following table. Every example on this page is a complete scenario that passes, and that would fail if you removed the step that it illustrates.',
+    'Each item of `steps` has one of the step types below, such as `crash` or `put`. The item can also have the keys in the following table. Every example on this page is a complete scenario that passes. It would fail if you removed the step that it illustrates.',
     fieldTable(
       fieldsOf(step).filter(({ name }) => !Object.hasOwn(STEP_TYPES, name)),
       ['when'],
     ),
     "In place of a machine's name, you can write a [role or an alias](../guide/scenarios.md#targeting-the-leader-or-a-follower), such as `leader`. A fault also accepts a list of machines.",
-    "Some steps take a *host*. A host is any machine, the client host `operator`, or a host of the discovery service. The service runs on `discovery`, and also on `discovery-2` and `discovery-3` if it has three members. Steps that act on a machine's power, processes, disk or clock [also work on the discovery hosts](../guide/scenarios.md#break-the-discovery-service).",
+    "Some steps take a *host*, which is anything on the simulated network. Every machine is a host. So is `operator`, a host outside the cluster from which clients send requests. The discovery service runs on a host named `discovery`. If that service has three members, the other two run on `discovery-2` and `discovery-3`. Steps that act on a machine's power, processes, disk or clock [also work on the discovery hosts](../guide/scenarios.md#break-the-discovery-service).",
     `**Faults** last until their \`duration\` has elapsed or they are healed: ${linkList(faults.toSorted())}.`,
     `**Other steps** take effect once: ${linkList(names.filter((name) => !faults.includes(name)))}.`,
     ...names.flatMap((name) => section(fieldOf(step, name))),
@@ -162,7 +162,7 @@ function assertionsPage(): string {
   }
   return page(
     'Assertions and time operators',
-    'Each item of `expect` has one time operator and one or more assertions. [The verdict of a run](verdict.md#time-windows) explains which combinations are allowed, and how text is matched. The *window* of an expectation is the period in which it is checked. Every example on this page is a complete scenario that passes.',
+    'Each item of `expect` is an *expectation*, such as `{ by: 20s, leader: any }`. It has one or more *assertions* (`leader: any`), and one *time operator* (`by: 20s`) that says when they must hold. [The verdict of a run](verdict.md#time-windows) explains which combinations are allowed, and how text is matched. The *window* of an expectation is the period in which it is checked. Every example on this page is a complete scenario that passes.',
     '## Time operators',
     fieldTable(fieldsNamed(['since', 'until', 'tolerance'])),
     ...fieldsNamed(TIMING_KEYS).flatMap((field) => [
@@ -171,7 +171,7 @@ function assertionsPage(): string {
       codeBlock('yaml', operatorExample(field.name)),
     ]),
     '## Assertions',
-    '`violated` and `holds` take the name of an [invariant](invariants.md). `diagnosis` takes the name of a [diagnosis](diagnoses.md), and `event` takes the fields of an [event](events.md). `output` and `value` take the same keys as `body`. Several assertions take this key:',
+    '`violated` and `holds` take the name of an [invariant](invariants.md). `diagnosis` takes the name of a [diagnosis](diagnoses.md), and `event` takes the fields of an [event](events.md). To match only a part of a text in `body`, `output` or `value`, write `{ contains: text }` or `{ matches: regular expression }`.\n\nAssertions that are marked "Takes `on`" can be limited to a machine:',
     fieldTable(fieldsNamed(['on'])),
     ...fieldsNamed(ASSERTION_KEYS).flatMap(assertionSection),
   )
@@ -279,10 +279,10 @@ const hooksPage = (): string =>
 const diagnosesPage = (): string =>
   page(
     'Diagnoses',
-    'A *diagnosis* is a problem that etcdsim recognizes in a run, such as a lost quorum. The [report](report.md) lists each occurrence among its events, and a scenario can expect one with the assertion `diagnosis`. A diagnosis is a fact about the run, and need not be the reason why the run failed. For causes and fixes, see [Troubleshooting](../troubleshooting/README.md).',
-    'Three diagnoses last for some time: `incomplete-cluster`, `quorum-lost` and `split-brain`. The report shows when each begins and when it ends. While a cluster is first forming, `quorum-lost` can begin only after a member has bootstrapped, and is ignored if it ends within a second.',
-    'The other diagnoses happen at one moment. If the same one keeps recurring on a machine, the report lists it only once. For example, an etcd that fails with a stale token on every restart gets one `stale-token` row. The diagnosis can be listed again after a step has acted on that machine, or after any fault has ended.',
-    'In the table, "the machine" is the machine that has the problem. In an assertion, you can name it with `on`. A "listed machine" is one that is in a cluster\'s member list.',
+    'A *diagnosis* is a problem that etcdsim recognizes in a run, such as a lost quorum. The [report](report.md) lists each occurrence among its events, and a scenario can expect one with the assertion `diagnosis`. A diagnosis says only that the problem occurred. If the run has failed, the cause may be something else. For causes and fixes, see [Troubleshooting](../troubleshooting/README.md).',
+    'Three diagnoses last for some time: `incomplete-cluster`, `quorum-lost` and `split-brain`. The report shows when each begins and when it ends.\n\nThe members of a new cluster never start at quite the same time, so the cluster briefly lacks a quorum. While it is forming, etcdsim therefore reports `quorum-lost` only if one member has bootstrapped, and a majority is then still missing for a second or more.',
+    'The other diagnoses happen at one moment. If the same one keeps recurring on a machine, the report lists it only once. For example, an etcd that fails with a stale token on every restart gets one `stale-token` row. It gets a second row only if it fails again after something has changed: either a step has acted on that machine, as `reboot` does, or a fault has ended anywhere in the cluster.',
+    'In the table, "the machine" is the machine that has the problem. An assertion can name it with `on`, as in `{ diagnosis: stale-token, on: m2 }`. A "listed machine" is one that is in a cluster\'s member list.',
     table(
       ['Name', 'Definition'],
       Object.entries(DIAGNOSES).map(([name, text]) => [code(name), escapeText(text)]),

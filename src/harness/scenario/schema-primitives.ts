@@ -98,7 +98,9 @@ export const etcdServiceSchema = z.strictObject({
   files: z
     .record(z.string(), z.string())
     .optional()
-    .describe('The content of files on the machine, such as a configuration file, by path.'),
+    .describe(
+      'Files to put on the machine, such as a configuration file. Each key is a path, and its value is the content of that file.',
+    ),
 })
 
 /** A name, or a list of at least one. */

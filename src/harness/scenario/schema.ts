@@ -121,7 +121,9 @@ const datasource = z.strictObject({
     .describe('The provider, which also determines the unit that fetches from this datasource.'),
   'user-data': stringSchema
     .optional()
-    .describe('A path relative to the scenario file, or inline multi-line user-data.'),
+    .describe(
+      'The path of a user-data file, relative to the scenario file, or the user-data itself as a multi-line string.',
+    ),
   path: stringSchema
     .optional()
     .describe(
@@ -176,7 +178,9 @@ const machine = z.strictObject({
     ),
   'user-data': stringSchema
     .optional()
-    .describe('A path relative to the scenario file, or inline multi-line user-data.'),
+    .describe(
+      'The path of a user-data file, relative to the scenario file, or the user-data itself as a multi-line string.',
+    ),
   datasources: z
     .array(datasource)
     .min(1)
@@ -267,7 +271,9 @@ const assertionFields = {
     ),
   leader: machineNameSchema
     .optional()
-    .describe('The machine that is the leader, "any" for any machine, or "none" for no leader.'),
+    .describe(
+      '`leader: m1` asserts that m1 is the leader. `leader: any` asserts that the cluster has a leader, and `leader: none` that it has none.',
+    ),
   leaders: z
     .array(machineNameSchema)
     .optional()
@@ -289,11 +295,13 @@ const assertionFields = {
   'discovery-state': z
     .enum(['started', 'none'])
     .optional()
-    .describe('Whether the _state key of the discovery token exists.'),
+    .describe(
+      'In the discovery of etcd 0.4, the machine that bootstraps the cluster first creates the key `_state` under the discovery token. `started` asserts that this key exists, and `none` that it does not.',
+    ),
   on: oneOrMoreNamesSchema
     .optional()
     .describe(
-      'The machine that journal, exit-code, store and members refer to. With a list, the expectation is checked for each. If a machine runs several etcd processes, the assertion refers to the one that is leader. If none is, it refers to the oldest follower.',
+      'The machine to check, as in `{ store: { /a: "1" }, on: m2 }`. With a list, the expectation must hold on each machine. If a machine runs several etcd processes, the assertion checks the process that is the leader. If none of them leads, it checks the follower that started first.',
     ),
   source: stringSchema
     .optional()
@@ -303,7 +311,7 @@ const assertionFields = {
   journal: textMatcher
     .optional()
     .describe(
-      'Searches the journal for a line. A plain string is a substring, as in grep. Under `never`, a plain string is not allowed, so write `{ contains: text }`.',
+      'A matching line has appeared in the journal, the log of the programs on a machine. A plain string matches any line that contains it, as in grep. Inside `never`, you must say which kind of match you mean, as in `never: { journal: { contains: panic } }`.',
     ),
   'exit-code': z
     .int()
@@ -311,13 +319,13 @@ const assertionFields = {
     .max(255)
     .optional()
     .describe(
-      'etcd has exited with this code. Add `on` to require that on a particular machine. Together with `response`, it checks the exit code of that etcdctl step instead.',
+      'etcd has exited with this code on some machine. To name the machine, add `on`. In an expectation that also has `response`, `exit-code` refers to etcdctl instead of etcd. For example, `{ response: read, exit-code: 1 }` asserts that the etcdctl step named `read` exited with code 1.',
     ),
   program: stringSchema.optional().describe('The program that exit-code refers to. Default: etcd.'),
   response: stringSchema
     .optional()
     .describe(
-      'The name of a request step, as set by its `as`. On its own, asserts that the step succeeded.',
+      'Checks the result of a step that sends a request. `response: read` asserts that the step with `as: read` has succeeded. To assert a particular result instead, including a failure, add one of the keys below.',
     ),
   status: z
     .int()
@@ -352,7 +360,9 @@ const assertionFields = {
     ),
   violated: enumHintSchema(invariants)
     .optional()
-    .describe('An invariant that is expected to be violated.'),
+    .describe(
+      'The named invariant has been violated. A violation normally fails the run, but one that you assert does not.',
+    ),
   holds: enumHintSchema(invariants).optional().describe('An invariant that must not be violated.'),
   diagnosis: enumHintSchema(diagnoses)
     .optional()
@@ -364,7 +374,7 @@ const assertionFields = {
     .boolean()
     .optional()
     .describe(
-      'If true, the `linearizable` check accepts an old value from a v2 read that lacks quorum=true. This key does not affect v3, where only a serializable read may return an old value. Default: true.',
+      'A v2 read without `quorum=true` can return an old value. If this key is true, the `linearizable` check accepts such values. The key has no effect on v3 reads, of which only the serializable ones may return an old value. Default: true.',
     ),
   event: pattern
     .optional()
@@ -382,7 +392,7 @@ const expectation = z.strictObject({
   by: durationSchema
     .optional()
     .describe(
-      'The assertions must hold at some moment up to this deadline. An assertion about state, such as `leader`, has a stricter rule. It must either be true at the deadline, or become true after the last fault in the window has started. For example, a leader from before the fault does not satisfy `leader: any` if it steps down before the deadline.',
+      'The assertions must hold at some moment up to this deadline.\n\nFor an assertion about state, such as `leader`, a state that is merely left over from before a fault does not count. The assertion must either be true at the deadline, or change from false to true after the last fault in the window has started.\n\nFor example, suppose that both followers crash at 10s. The leader keeps its role for a second or two, and then steps down. `{ by: 20s, leader: any }` fails, although there was a leader at 10.5s. It would pass if a leader were elected between 10s and 20s.',
     ),
   at: durationSchema.optional().describe('The assertions must hold at exactly this time.'),
   always: z
@@ -405,12 +415,12 @@ const expectation = z.strictObject({
   until: stringSchema
     .optional()
     .describe(
-      'End of the window for always and never: a time, or the name of a step. Default: the end of the scenario.',
+      'End of the window for `always` and `never`: a time, or the name of a step. Default: the end of the scenario.',
     ),
   tolerance: durationSchema
     .optional()
     .describe(
-      'For always and never: allows gaps of up to this length in which the expectation does not hold. The limit applies to each gap separately.',
+      'How long an `always` or `never` expectation may be broken at a time. `{ always: { leader: any }, tolerance: 5s }` accepts two separate periods of 4s without a leader, but not one period of 6s.',
     ),
   ...assertionFields,
 })
@@ -435,14 +445,22 @@ export const stepSchema = z.strictObject({
     .union([pattern, z.array(pattern).min(1)])
     .optional()
     .describe(
-      "Makes the step wait for an event, starting at the time `at`. With a list, the step waits for each event in turn. In the step, `event-machine` stands for the machine on which the event occurred. `event-peer` stands for the other host involved, which is in the event's field `to` or `peerMachine`.",
+      'Makes the step wait for an event. For example, a step with `at: 10s` and `when: { kind: raft.became-leader }` runs at the first election from 10s on. With a list, the step waits for each event in turn. To act on the machine on which the event occurred, write `event-machine` in place of a name, as in `crash: event-machine`. Some events name a second host in their field `to` or `peerMachine`. To act on that host, write `event-peer`.',
     ),
-  nth: z.int().min(1).optional().describe('Which occurrence of `when` to wait for. Default: 1.'),
-  after: durationSchema.optional().describe('Time from the event to the step. Default: 0s.'),
+  nth: z
+    .int()
+    .min(1)
+    .optional()
+    .describe(
+      'Which occurrence of the event in `when` to wait for. With `nth: 2`, the step runs at the second one. Default: 1.',
+    ),
+  after: durationSchema
+    .optional()
+    .describe('How long the step waits after the event in `when` has occurred. Default: 0s.'),
   within: durationSchema
     .optional()
     .describe(
-      'The step fails if the event does not occur this soon. Default: by the end of the run.',
+      'How long to wait for the event in `when`. With `at: 10s` and `within: 5s`, the step fails if the event has not occurred by 15s. Default: until the end of the run.',
     ),
   ...STEP_FIELDS,
   repeat: z
@@ -451,22 +469,24 @@ export const stepSchema = z.strictObject({
     .max(100_000)
     .optional()
     .describe(
-      'Sends a request this many times in all, and needs `every`. The requests do not wait for each other, and the step fails if any of them does. With `when`, only the first request waits for the event. A role such as `leader` is looked up once, so all requests use the same machine. Cannot be combined with `as`.',
+      'How many times to send the request of the step. Requires `every`. With `at: 10s`, `repeat: 3` and `every: 1s`, the requests are sent at 10s, 11s and 12s, even if an earlier one has no response yet. The step fails if any of the requests fails. With `when`, only the first request waits for the event. A role such as `leader` is looked up once, so all requests use the same machine. Cannot be combined with `as`.',
     ),
   every: durationSchema.optional().describe('Time from one request of `repeat` to the next.'),
   duration: faultDurationSchema
     .optional()
     .describe(
-      'How long a fault lasts. Default: until it is healed. `forever` also lasts until it is healed, and tells an `audit` not to expect the affected members to work. The audit skips a member if the fault affects its machine or its link to the leader. If that would skip every member, the audit checks them all.',
+      'How long a fault lasts. Default: until a step such as `heal` ends it. The value `forever` differs from that default only in how the step `audit` treats the fault, as described under `audit`.',
     ),
   as: stringSchema
     .optional()
-    .describe('A name by which `response`, `since`, `until` and `heal` can refer to the step.'),
+    .describe(
+      'A name for the step. An expectation can use the name in `response`, `since` or `until`, and a later step can use it in `heal`.',
+    ),
   'allow-failure': z
     .boolean()
     .optional()
     .describe(
-      'If true, the run does not fail when the step fails, has no effect or is still pending at the end.',
+      'If true, the run can pass even if this step fails, has no effect, or has not finished when the run ends.',
     ),
 })
 

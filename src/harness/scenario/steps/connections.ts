@@ -28,13 +28,13 @@ export const CONNECTION_STEPS = {
   'half-open': defineInstantStep(
     hostStep(
       'half-open',
-      "Closes the server's end of every connection from or to these hosts, without telling the client. A client finds out only when it next sends, so a watch without keepalive waits for ever. etcdctl pings every 10s.",
+      "Closes the server's end of every connection from or to these hosts, without telling the client. A client learns that its connection is closed only when it next sends something. A watch sends nothing by itself, so it waits for ever unless its client sends keepalive pings. etcdctl does send them, after 10s without data.",
     ),
   ),
   'idle-drop': defineFaultStep(
     hostStep(
       'idle-drop',
-      'Simulates a middlebox, such as a NAT gateway, that forgets idle connections. It affects each connection from or to these hosts that has been idle for 1s. While the fault lasts, the packets of such a connection are dropped. After the fault, the connection is reset as soon as the client sends on it.',
+      'Simulates a middlebox, such as a NAT gateway, that forgets idle connections. It affects the connections from or to these hosts that have been idle for at least 1s when the fault starts. While the fault lasts, the packets of such a connection are dropped. After the fault, the connection is reset as soon as the client sends on it.',
     ),
   ),
 }

@@ -22,7 +22,7 @@ const responseFields = {
   path: stringSchema
     .optional()
     .describe(
-      'The request path, compared without its query. A leading * matches any prefix. Default: any.',
+      'The path of the request, without its query string. A leading `*` stands for any text, so `*/Txn` matches every path that ends in `/Txn`. Default: any.',
     ),
   nth: z
     .int()
@@ -65,7 +65,7 @@ export const DISCOVERY_STEPS = {
     schema: z
       .enum(['up', 'refusing', 'silent', 'hanging', 'storage-down', 'unknown-host'])
       .describe(
-        'Sets the state of the discovery service. With `refusing`, the service resets connections. With `silent` it drops packets, and with `hanging` it never responds. With `storage-down`, it has lost the etcd in which it stores its data. With `unknown-host`, its name has no DNS record.',
+        'Sets the state of the discovery service. With `refusing`, the service resets connections. With `silent`, it drops all packets. With `hanging`, it accepts connections but never responds. With `storage-down`, the service runs, but the etcd in which it stores its data is unavailable. With `unknown-host`, its name has no DNS record.',
       ),
     resolve(step, state) {
       requireDiscovery(step)

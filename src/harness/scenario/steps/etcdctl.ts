@@ -40,12 +40,12 @@ const longForm = z.strictObject({
   from: machineNameSchema
     .optional()
     .describe(
-      'The machine that runs etcdctl. Default: the first machine in `to`. If `to` is not set either, etcdctl runs on `operator`, a client host outside the cluster. The exception is a scenario in which no machine boots and starts etcd by itself. There, etcdctl runs on the first machine, or on the first voter if that machine has been removed from the cluster.',
+      'The machine that runs etcdctl. Default: the first machine in `to`. Without `to`, or with `to: followers`, etcdctl runs on `operator`, a client host outside the cluster. In some scenarios, no machine starts etcd by itself, for example because `start` steps do that. In those, a step with neither key runs etcdctl on the first machine. If that machine has been removed from the cluster, the step uses the first voter instead.',
     ),
   to: machineNamesSchema
     .optional()
     .describe(
-      'The members to use as endpoints. By default, etcdctl contacts the member on the machine on which it runs. On `operator` or on one of the `hosts`, which have no member, it uses all current voters.',
+      'The members to use as endpoints. By default, etcdctl contacts the member on the machine on which it runs. There is no member on `operator`, or on the client hosts that a scenario lists under `hosts`. From those hosts, etcdctl uses all current voters as its endpoints.',
     ),
   timeout: durationSchema.optional().describe('Same as --command-timeout. Default: 5s.'),
   input: stringSchema
@@ -58,7 +58,7 @@ type LongForm = z.output<typeof longForm>
 const etcdctl = z
   .union([stringSchema, z.array(stringSchema).min(1), longForm])
   .describe(
-    "Runs an etcdctl v3 command (etcd 3.x). The command can contain variables. A machine's name, as in `$m2`, expands to the ID of that machine's member. A step's name, as in `$x` for a step with `as: x`, expands to the ID of what that step created. For `member add`, that is the new member. For `lease grant`, `lock`, `elect` or a `put` with `ttl`, it is the lease. `$revision` expands to the current revision of the leader.",
+    'Runs an etcdctl v3 command (etcd 3.x). The command can contain three kinds of variable:\n\n- `$m2` is the ID of the member on the machine m2.\n- `$revision` is the current revision of the leader.\n- `$x` is the ID that an earlier step with `as: x` has created. If that step ran `member add`, this is the ID of the new member. If it ran `lease grant`, `lock` or `elect`, or was a `put` with `ttl`, this is the ID of its lease.',
   )
 
 const etcdutl = z
@@ -67,7 +67,7 @@ const etcdutl = z
     from: machineNameSchema.describe('The machine that runs etcdutl.'),
   })
   .describe(
-    'Runs `etcdutl snapshot restore` or `etcdutl snapshot status` on a file that `etcdctl snapshot save` wrote on any machine.',
+    'Runs `etcdutl snapshot restore` or `etcdutl snapshot status` on a file that `etcdctl snapshot save` has written. All machines share these files, so you can save a snapshot on one machine and restore it on another.',
   )
 
 export const ETCDCTL_STEPS = {

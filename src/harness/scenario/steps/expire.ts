@@ -11,19 +11,19 @@ const expire = z
     z.enum(['history', 'discovery-history', 'auth-tokens']),
     z.strictObject({
       'lease-of': stringSchema.describe(
-        'A key or prefix. The step finds the oldest key that has this prefix and a lease, and revokes that lease. For the prefix of a lock or an election, this is the lease of the current holder. The lease ends before its TTL has elapsed, as it does with `etcdctl lease revoke`. If the holder assumes that its lease lasts for the whole TTL, do not use this step. Isolate or pause the holder for longer than the TTL instead.',
+        'A key or prefix. The step finds the oldest key that has this prefix and a lease, and revokes that lease. For the prefix of a lock or an election, this is the lease of the current holder. The lease ends before its TTL has elapsed, as it does with `etcdctl lease revoke`. A lease never expires early by itself, so a correct client may rely on the whole TTL. To test such a client, do not use this step. Isolate or pause the client for longer than the TTL instead.',
       ),
       nth: z
         .int()
         .min(1)
         .optional()
         .describe(
-          'Which lease to revoke, if several leases have keys with the prefix. The lease with the oldest of those keys comes first. For a lock, 1 is the lease of the holder, and 2 is the lease of the first client that waits. Default: 1.',
+          'Which lease to revoke, if several leases have keys with the prefix. The leases are numbered by the age of those keys, oldest first. For a lock, 1 is the lease of the holder, and 2 is the lease of the first client that waits. Default: 1.',
         ),
     }),
   ])
   .describe(
-    'Triggers an expiry or a compaction now, so that you need not wait for etcd 3.x to do it. The step needs no credentials. With `history`, the leader compacts the store at its current revision, so a watch cannot resume from an earlier revision. With `discovery-history`, the v3 discovery service compacts its own store in the same way. With `auth-tokens`, the running members forget every token, so clients must authenticate again. With `lease-of`, the leader revokes a lease.',
+    'Triggers an expiry or a compaction now, so that you need not wait for etcd 3.x to do it. The step needs no credentials, even if auth is enabled. Its value says what expires:\n\n- `history`: the leader compacts the store at its current revision, so a watch cannot resume from an earlier revision.\n- `discovery-history`: the v3 discovery service compacts its own store in the same way.\n- `auth-tokens`: the running members forget every token, so clients must authenticate again.\n- `{ lease-of: /lock/ }`: the leader revokes the lease of a key with the prefix `/lock/`.',
   )
 
 export const EXPIRE_STEPS = {

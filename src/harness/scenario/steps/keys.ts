@@ -45,7 +45,7 @@ const commonFields = {
   to: machineNamesSchema
     .optional()
     .describe(
-      'The member that receives the request. With v3, this can also be a list of members to try. Default: the machine in `from`. If `from` is not set either, a v2 request goes to the leader, and a v3 request uses the same endpoints as an `etcdctl` step.',
+      'The member that receives the request. With v3, this can also be a list of members to try. Default: the machine in `from`. If you set neither key, a v2 request goes to the leader. A v3 request is then sent like an `etcdctl` step, which normally uses all current voters as its endpoints.',
     ),
   timeout: durationSchema
     .optional()
@@ -103,7 +103,7 @@ const get = z
       .describe('v2 only: makes the read linearizable by sending it through Raft.'),
   })
   .describe(
-    'Reads a key. Assert the result with `response` and `value`, which is null for a missing key.',
+    'Reads a key. To check the result, name the step with `as: r`, and expect `{ response: r, value: blue }`. For a missing key, expect `value: null`.',
   )
 
 const remove = z
@@ -121,7 +121,7 @@ const watch = z
       .describe('Reports the first change from this revision (v3) or index (v2) on.'),
   })
   .describe(
-    'Waits for the next change of a key. If a v3 watch has to reconnect, it may instead report the last write from before the watch began, as the Go client does. To see every change, use `etcdctl: watch KEY`.',
+    "Waits for the next change of a key. The step ends after one change. To see every change, use `etcdctl: watch KEY` instead.\n\nA v3 watch that has to reconnect can report an old change, as it can with etcd's Go client. Suppose that the latest write set `/a` at 5s, a watch on `/a` starts at 10s, and its connection is reset at 12s. The watch may then report the write from 5s.",
   )
 
 /** The fields of a `put`, `get`, `delete` or `watch` step. */

@@ -93,12 +93,14 @@ const bootStep = <K extends 'boot' | 'reboot'>(kind: K, description: string) => 
           'public-ipv4': stringSchema.optional().describe('A new public address.'),
           'user-data': stringSchema
             .optional()
-            .describe('A path relative to the scenario file, or inline multi-line user-data.'),
+            .describe(
+              'New user-data for the machine. Give the path of a file, relative to the scenario file, or the text itself as a multi-line string.',
+            ),
           flags: z
             .array(stringSchema)
             .optional()
             .describe(
-              "Flags to append to etcd's command line. They stay in effect until a later step sets `flags` or `etcd`, so `flags: []` removes them.",
+              "Flags to append to etcd's command line. They also apply to later boots, until another step sets `flags` or `etcd`. To remove them, boot with `flags: []`.",
             ),
           etcd: etcdServiceSchema
             .optional()
@@ -213,7 +215,7 @@ export const MACHINE_STEPS = {
   stop: defineFaultStep(
     machineStep(
       'stop',
-      'Shuts machines down cleanly: SIGTERM to their units, then power off. They boot again when the fault ends.',
+      'Shuts machines down cleanly. systemd sends SIGTERM to their services, and the machines then power off. They boot again when the fault ends.',
     ),
   ),
   reboot: defineInstantStep(bootStep('reboot', 'Shuts machines down cleanly, then boots them.')),
@@ -227,11 +229,13 @@ export const MACHINE_STEPS = {
             .enum(MEMBER_FILES)
             .optional()
             .describe(
-              'Deletes only one kind of file, from the data directory with which etcd last started. `snapshot` means the `.snap` and `.snap.db` files. This key is not available on etcd 0.4. Default: the whole disk.',
+              'Deletes only one kind of file, and leaves the rest of the disk. The files are deleted from the data directory that etcd used when it last started. `snapshot` means the `.snap` and `.snap.db` files. This key is not available on etcd 0.4. Default: the whole disk.',
             ),
         }),
       ])
-      .describe('Erases the disks of machines. A running etcd notices at its next start.'),
+      .describe(
+        'Erases the disks of machines. An etcd that is already running keeps working, because it still has its files open. It finds its data missing the next time that it starts.',
+      ),
     resolve(step, input) {
       if (typeof input === 'string' || Array.isArray(input)) {
         return forEachMachine(step, input, (machine) => ({ kind: 'wipe', machine }))
@@ -250,7 +254,7 @@ export const MACHINE_STEPS = {
   'backup-disk': defineInstantStep(
     machineStep(
       'backup-disk',
-      'Copies the disks of machines for a later `restore-disk`, replacing the previous backup.',
+      "Saves a copy of each machine's disk, which a later `restore-disk` step can put back. Only the latest copy of a disk is kept.",
     ),
   ),
   'restore-disk': defineInstantStep({
@@ -263,7 +267,7 @@ export const MACHINE_STEPS = {
         }),
       ])
       .describe(
-        "Replaces a machine's disk with its latest backup from `backup-disk`. With `of`, the step uses the backup of another machine. The member forgets the votes and log entries since the backup, which can violate the invariants of Raft. The safe way to restore a cluster is `etcdutl snapshot restore`.",
+        "Replaces a machine's disk with its latest backup from `backup-disk`. With `of`, the step uses the backup of another machine. The restored member has lost the votes that it cast and the log entries that it stored after the backup. Raft assumes that this never happens, so the run may violate an invariant. The safe way to restore a cluster is `etcdutl snapshot restore`.",
       ),
     resolve(step, input) {
       if (typeof input === 'string' || Array.isArray(input)) {
@@ -290,7 +294,9 @@ export const MACHINE_STEPS = {
           machine: targetMachines,
           program: z
             .literal(APP_PROGRAM)
-            .describe('Freezes only the applications of a test, and not etcd.'),
+            .describe(
+              'Freezes only your own applications, which a test has started on the machine with `etcdsim/testing`. etcd keeps running.',
+            ),
         }),
       ])
       .describe(
@@ -378,7 +384,7 @@ export const MACHINE_STEPS = {
           .enum(DISK_FILES)
           .optional()
           .describe(
-            'Slows only one kind of file. A commit of the `database` has two fsyncs. With `defrag`, the latency is added once to each defragmentation. With `snapshot`, it is added once each time the member saves a snapshot, whether its own or one from the leader. etcd 0.4 has only the `wal`. Default: the WAL and the database.',
+            'Slows only one kind of write. With `wal`, the latency is added to each fsync of the WAL. With `database`, it is added twice to each commit of the database, because a commit has two fsyncs. With `defrag`, it is added once to each defragmentation. With `snapshot`, it is added once each time the member saves a snapshot, whether its own or one from the leader. On etcd 0.4, only `wal` is available. Default: the WAL and the database.',
           ),
       })
       .describe(
@@ -404,13 +410,13 @@ export const MACHINE_STEPS = {
   'full-disk': defineFaultStep(
     machineStep(
       'full-disk',
-      'Leaves no space for new files on machines. Only etcd 3.x is affected.',
+      'Fills the disks of machines, so that etcd cannot create new files. It can still write to its existing files. The fault has no effect on etcd 0.4.',
     ),
   ),
   'corrupt-disk': defineInstantStep(
     machineStep(
       'corrupt-disk',
-      'Damages the last record of each log file on machines. A running etcd notices at its next start.',
+      "Damages the last record of each log file on a machine, such as etcd's WAL. An etcd that is already running is not affected, because it reads its log only when it starts. It finds the damaged record the next time that it starts.",
     ),
   ),
   'move-dir': defineInstantStep(directoryStep('move-dir', 'Renames')),
@@ -426,7 +432,7 @@ export const MACHINE_STEPS = {
         }),
       ])
       .describe(
-        'Sends a signal to etcd, or to another program. The machine stays on. If the program is a systemd service, systemd restarts it. After SIGTERM, etcd 3.5 and later waits up to 7s for open requests and watches. With `program: app`, the signal goes to the applications that a test runs on the machine. They restart after 1s.',
+        'Sends a signal to etcd, or to another program. The machine stays on. If the program is a systemd service, systemd restarts it. After SIGTERM, etcd 3.5 and later may take up to 7s to exit, because it waits for open requests and watches to end.\n\nA test written with `etcdsim/testing` can run your own applications on a machine. To send the signal to them, set `program: app`. They restart after 1s.',
       ),
     resolve(step, input) {
       const defaults = { program: 'etcd', signal: 'SIGKILL' } as const
@@ -461,7 +467,7 @@ export const MACHINE_STEPS = {
         }),
       ])
       .describe(
-        'Starts a program without a systemd unit. A second etcd needs its own name, data directory and ports. The short form `start: m1` runs the same program as the previous `start` step on m1. It has no effect if that program is still running.',
+        'Starts a program directly, as you would from a shell. It has no systemd unit, so nothing restarts it when it exits. If the machine already runs etcd, a second etcd needs its own name, data directory and ports.\n\nThe short form `start: m1` repeats the previous `start` step on m1. It has no effect if the program from that step is still running.',
       ),
     resolve(step, input) {
       if (typeof input === 'string' || Array.isArray(input)) {
@@ -498,10 +504,12 @@ export const MACHINE_STEPS = {
           .min(-100_000)
           .max(100_000)
           .optional()
-          .describe('Clock drift in parts per million. Default: 0.'),
+          .describe(
+            'How much faster the clock runs, in parts per million. With 1000, it gains 1ms each second. A negative value slows it down. Default: 0.',
+          ),
       })
       .describe(
-        'Shifts a clock and sets its drift. If the step has neither `as` nor `duration`, its drift replaces the drift that earlier steps have set. Such a step with `drift: 0` therefore stops the clock from drifting.',
+        'Shifts the clock of a machine, makes it run fast or slow, or both. If two of these faults overlap, their drifts add up.\n\nA step that has neither `as` nor `duration` works differently. It ends the earlier `clock-skew` faults on the machine, and its drift replaces theirs. For example, `{ at: 20s, clock-skew: { machine: m1, drift: 0 } }` stops the clock of m1 from drifting.',
       ),
     resolve(step, { machine: names, by, drift: driftPpm = 0 }) {
       const byUs =
@@ -524,7 +532,7 @@ export const MACHINE_STEPS = {
         as: stringSchema.describe('The alias.'),
       })
       .describe(
-        'Gives a name, or alias, to the machines that have a role now, so that later steps can refer to them. The role `follower` selects the first follower. A step such as `{ crash: leader, as: old }` also defines an alias.',
+        'Looks up the machines that have a role now, and gives them a name, called an alias. Later steps can use the alias to refer to the same machines, even if their roles have changed. The role `follower` selects only the first follower, and `followers` selects all of them.\n\nA fault can define an alias without `select`. After `{ crash: leader, as: old }`, `old` stands for the machine that crashed.',
       ),
     resolve({ context }, { role, as: name }) {
       if (context.roles !== null) declareAlias(context.roles, name, role)
@@ -534,7 +542,7 @@ export const MACHINE_STEPS = {
   }),
   bug: defineInstantStep({
     schema: stringSchema.describe(
-      'Enables an injected bug in the etcd processes that start from now on. `etcdsim list bugs` lists them.',
+      'Enables an injected bug in the etcd processes that start from now on. The command `etcdsim list bugs` lists the available bugs.',
     ),
     resolve(step, name) {
       const known = step.context.known.bugs

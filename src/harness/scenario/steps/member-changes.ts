@@ -41,14 +41,14 @@ const join = z
     }),
   ])
   .describe(
-    "Adds a machine to the cluster as a new member. The step erases the machine's disk, runs `etcdctl member add`, and starts etcd there with the new member list. The machine keeps that configuration across restarts. On etcd 0.4, the machine joins through discovery or through its peers instead.",
+    "Adds a machine to the cluster as a new member. The step erases the machine's disk, runs `etcdctl member add`, and starts etcd there with the new member list. The machine keeps that configuration across restarts. etcd 0.4 has no `member add`, so on that version the machine joins through discovery or by contacting its peers.",
   )
 
 export const MEMBER_CHANGE_STEPS = {
   join: defineInstantStep({ schema: join, resolve: resolveJoin, serialize: serializeJoin }),
   promote: defineInstantStep({
     schema: change.describe(
-      "Makes a learner a voter: repeats `etcdctl member promote` until the learner has caught up. If the machine's `join` is still in progress, the step waits for it. If the member is already a voter, the step succeeds. etcd 0.4 has no learners.",
+      "Makes a learner a voter. etcd refuses that until the learner has caught up, so the step repeats `etcdctl member promote` until the command succeeds. If the machine's `join` is still in progress, the step waits for it. If the member is already a voter, the step succeeds. etcd 0.4 has no learners.",
     ),
     resolve(step, input) {
       rejectLearners(step, step.path, 'Remove the step, or use etcd 3.')
@@ -58,7 +58,7 @@ export const MEMBER_CHANGE_STEPS = {
   }),
   'remove-member': defineInstantStep({
     schema: change.describe(
-      "Removes a member from the cluster. The step repeats `etcdctl member remove` until a leader no longer lists the member. On etcd 0.4, it uses the admin API instead. If the machine is not a member, the step succeeds. The step never removes the cluster's only voter. The machine stays on and keeps its disk. A removed etcd 0.4 therefore becomes a standby, and joins again if the cluster has room.",
+      "Removes a member from the cluster. The step repeats `etcdctl member remove` until a leader no longer lists the member. On etcd 0.4, it uses the admin API instead. If the machine is not a member, the step succeeds. The step never removes the cluster's only voter. The machine stays on and keeps its disk. On etcd 0.4, the removed member keeps running as a standby. It joins again by itself if the cluster has fewer members than its configured size.",
     ),
     resolve: (step, input) => resolveChange(step, input, { kind: 'remove-member' }),
     serialize: (action: ActionOfKind<'remove-member'>) => serializeChange(action),

@@ -151,7 +151,7 @@ export const NETWORK_STEPS = {
     schema: z
       .strictObject(linkFields)
       .describe(
-        'Drops all packets in one direction. TCP then gets no acknowledgements, so the other direction soon stalls too. On each connection, data from `to` gets through for only 200 ms, counted from its first write after the fault starts. To keep the other direction working, use `hold`.',
+        "Drops all packets in one direction. The dropped packets include TCP's acknowledgements, so the other direction soon stalls too. Suppose that packets from m1 to m2 are dropped from 10s on, and that m2 next writes to a connection with m1 at 11s. What m2 writes to that connection until 11.2s still reaches m1. After those 200 ms, nothing more does. To keep the other direction working, use `hold`.",
       ),
     resolve: (step, input) =>
       resolveLinks(step, input).map((link) => ({ kind: 'partition-oneway', ...link })),
@@ -198,7 +198,7 @@ export const NETWORK_STEPS = {
     schema: z
       .literal(true)
       .describe(
-        'Ends every fault, like `heal: true`, and also prevents later ones. No generated fault starts after this step. A fault that is still waiting for its `when` event is cancelled, and so is a `drop-message` that has not dropped its message yet. Use it before a test reads the final state.',
+        'Ends every fault, like `heal: true`. Use it before a test reads the final state. Unlike `heal`, it also cancels three kinds of fault that have not started yet:\n\n- The remaining faults that a search, such as `check` or `fuzz`, has generated for this run.\n- A fault that is still waiting for the event in its `when`.\n- A `drop-message` that has not dropped its message yet.\n\nA fault that you have written yourself with a later `at` still starts.',
       ),
     resolve: () => ({ kind: 'heal', isFinal: true }),
     serialize: (_: ActionOfKind<'heal'>) => true as const,
@@ -223,7 +223,7 @@ export const NETWORK_STEPS = {
         replay: durationSchema
           .optional()
           .describe(
-            'Spreads out the delivery when the fault ends. Each connection first waits for a random time of up to `replay`. It then delivers its packets with their original spacing, sped up if necessary so that they all fit into a period of `replay`. Default: 0s, which delivers all packets at once.',
+            'Spreads out the delivery when the fault ends. With `replay: 100ms`, each connection first waits for a random time of up to 100ms. It then delivers its packets at the intervals at which they were sent. If that would take more than another 100ms, the intervals are shortened to fit. Default: 0s, which delivers all packets at once.',
           ),
       })
       .describe(
@@ -297,10 +297,10 @@ export const NETWORK_STEPS = {
           .min(1)
           .max(1_000_000)
           .optional()
-          .describe('Which message. Default: 1, the next.'),
+          .describe('Which message to drop, counted from this step. Default: 1, the next message.'),
       })
       .describe(
-        'Drops one Raft message that arrives from one machine at another. TCP does not retransmit it.',
+        'Drops one Raft message from one machine to another. The message is dropped after it has arrived, so TCP does not retransmit it, and Raft itself must recover from the loss.',
       ),
     resolve: (step, { nth = 1, ...ends }) =>
       resolveLinks(step, ends, []).map((link) => ({ kind: 'drop-message', ...link, nth })),
@@ -317,7 +317,9 @@ export const NETWORK_STEPS = {
             '`silent` drops all packets. `refusing` resets new connections. `absent` has no route, so dials fail after 3s. `hanging` accepts connections but never responds.',
           ),
       })
-      .describe('Sets how a host treats packets, whatever runs on it.'),
+      .describe(
+        'Changes how a host responds on the network. The fault applies to all programs on that host.',
+      ),
     resolve: (step, { host: names, state }) =>
       resolveHosts(step, 'host', names).map((host) => ({ kind: 'host', host, state })),
     serialize: ({ host, state }: ActionOfKind<'host'>) => ({ host, state }),

@@ -28,7 +28,7 @@ const minMembersSchema = z
   .min(1)
   .optional()
   .describe(
-    'The smallest number of members that the cluster must have at the end. The `membership` operations of a workload remove random members, but always keep at least this many of the initial members. Default: 1.',
+    'The audit succeeds only if the cluster has at least this many members. In a workload whose `mix` has `membership`, the clients remove random members, and this number also limits those removals. With `min-members: 3`, at least three of the initial members remain. Default: 1.',
   )
 
 const workload = z
@@ -39,16 +39,18 @@ const workload = z
       .min(1)
       .optional()
       .describe(
-        'The members to call. Default: the current voters at the time of each request. If `mix` has `membership`, the default is all machines except the `joiners`.',
+        'The members to call. Default: the current voters at the time of each request. If `mix` has `membership`, the default is instead a fixed list, so that the clients also call members that have been removed. That list has all machines except the `joiners`.',
       ),
     clients: z
       .int()
       .min(1)
       .max(100)
       .optional()
-      .describe('Default: 3. For no clients, use the step `audit`.'),
+      .describe(
+        'The number of clients, at least 1. Default: 3. To run only the final audit, use the step `audit` instead.',
+      ),
     mix: mixSchema.describe(
-      'Relative frequency of each group of operations. Default: kv, or v2 with etcd 0.4.',
+      'Which groups of operations the clients send, and how often. With `{ kv: 4, txn: 2 }`, they choose `kv` operations twice as often as transactions. Other groups include `watch`, `lease`, `auth` and `membership`, which adds and removes members. Default: only `kv`, or only `v2` on etcd 0.4.',
     ),
     keys: z
       .int()
@@ -65,7 +67,7 @@ const workload = z
       .array(joiner)
       .optional()
       .describe(
-        'Spare machines that the `membership` operations add to the cluster. Each machine boots after it has been added. Its etcd exits if the member list changes while it starts, or if it is removed later, so set `allow-etcd-failure` in the scenario. Once all these machines have been used, the operations add and remove learners that never start. The final audit removes any such learner that is left.',
+        'Spare machines that the `membership` operations add to the cluster. Each machine boots after it has been added. Its etcd exits if the member list changes while it starts, or if a client later removes it. Such an exit would fail the run, so set `allow-etcd-failure: true` in the scenario. When no spare machine is left, the clients keep changing the member list by adding and removing learners that have no machine and never start. The final audit removes any such learner that is left.',
       ),
   })
   .describe(
@@ -79,22 +81,22 @@ const audit = z
       to: oneOrMoreNamesSchema
         .optional()
         .describe(
-          'Audits only these machines, given by name. Default: all. The audit always skips a machine that is off, or that is affected by a fault with `duration: forever`.',
+          'Audits only these machines, given by name. Default: all. Even a machine that you name here is skipped if it is off, or if the rule for `duration: forever` applies to it.',
         ),
       'min-members': minMembersSchema,
       mix: mixSchema.describe(
-        'The `mix` of an earlier workload. If the mix has `auth`, the audit logs in as that workload did. If it has `auth`, `alarm` or `v2`, the audit also reads the auth settings, the alarms or the v2 keys.',
+        'If the audit follows a `workload` step, repeat the `mix` of that step here, so that the audit covers the same features. With `auth` in the mix, the audit logs in as the workload did, and reads the auth settings. With `alarm` it also reads the alarms, and with `v2` the v2 keys.',
       ),
       ttl: z
         .boolean()
         .optional()
         .describe(
-          'Whether the audit also creates a key or a lease that soon expires. Default: true.',
+          'Whether the audit also tests expiry. To do so, it creates a lease (v3) or a key (v2) with a TTL of 1s. Default: true.',
         ),
     }),
   ])
   .describe(
-    'Starts a check that the cluster works. It waits until the members follow one leader, and then writes and reads the key k/audit through every voter whose machine is on. It keeps retrying, and fails if it has not succeeded by the end of the run. Ends with the event workload.finished.',
+    'Starts a check that the cluster works. It waits until the members follow one leader, and then writes and reads the key k/audit through every voter whose machine is on. The audit keeps retrying, and fails if it has not succeeded by the end of the run. When it succeeds, it emits the event `workload.finished`.\n\nAn audit normally waits for a member that is cut off. After `{ isolate: m3 }`, for example, it cannot succeed until the fault is healed. To audit the rest of the cluster instead, give the fault `duration: forever`. The audit then skips each member whose machine, or whose link to the leader, is affected by that fault. If the fault affects every member, as a slow disk on the leader does, the audit skips none of them.',
   )
 
 export const WORKLOAD_STEPS = {
