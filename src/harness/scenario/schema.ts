@@ -374,7 +374,7 @@ const assertionFields = {
     .boolean()
     .optional()
     .describe(
-      'A v2 read without `quorum=true` can return an old value. If this key is true, the `linearizable` check accepts such values. The key has no effect on v3 reads, of which only the serializable ones may return an old value. Default: true.',
+      'A v2 read without `quorum=true` can return an old value. If this key is true, the `linearizable` check accepts such values. `stale-reads` has no effect on v3 reads. There, the check always accepts an old value from a serializable read, and never from another one. Default: true.',
     ),
   event: pattern
     .optional()
