@@ -13,11 +13,19 @@ export interface RaftHistory {
   readonly members: Readonly<Record<string, readonly ObservedMember[]>>
   /** The Raft messages, ordered by `sentAt`. */
   readonly messages: readonly ObservedMessage[]
+  /** The successive sets of machines that do not hear each other, oldest first. */
+  readonly blockages: readonly Blockage[]
   /**
    * The time at which recording stopped because the observer's record limit was reached, which
    * happens only in very long runs. Otherwise `Number.MAX_SAFE_INTEGER`.
    */
   readonly until: SimTime
+}
+
+/** From the event `seq` on, `Connectivity.canHear` is false for exactly these pairs, in either order. */
+export interface Blockage {
+  readonly seq: number
+  readonly pairs: readonly (readonly [string, string])[]
 }
 
 /** One log entry, or a run of consecutive periodic entries of one term, from `index` to `last`. */
@@ -50,6 +58,8 @@ export interface ObservedMember extends RaftStatus {
   readonly leases: readonly ObservedLease[]
   /** The number of all its leases, including those that `leases` omits. */
   readonly leaseCount: number
+  /** The member's values of the observed keys. A key that is not set has no entry. */
+  readonly values: Readonly<Record<string, string>>
 }
 
 /** A Raft message between two machines. */

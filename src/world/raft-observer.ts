@@ -4,7 +4,10 @@
 // never modifies the world, so it does not change the fingerprint. It is attached only by
 // `SimulatedWorld.observeRaft`, so it does not slow down other runs.
 
+import { isSameJson } from '../base/json.ts'
+import { decodeUtf8, encodeUtf8 } from '../base/text/utf8.ts'
 import type { SimTime } from '../base/time.ts'
+import { hasV3Api } from '../base/version.ts'
 import { describeRaftMessage } from '../etcd/server/inspect-raft.ts'
 import { isRaftMessage } from '../etcd/server/transport/stream-reader.ts'
 import { describeGoRaftMessage } from '../etcd/v04/inspect-raft.ts'
@@ -19,10 +22,12 @@ import {
 } from '../sim/kernel/event-priority.ts'
 import type { Packet } from '../sim/network/packet.ts'
 import { raftMessageIn } from './actions/message-drops.ts'
+import { findMemberFiles } from './actions/wipe.ts'
+import { Connectivity } from './connectivity.ts'
 import { type Core, type CoreObserver, timerSerial } from './core.ts'
 import type { Machine } from './machines.ts'
 import type { Process } from './processes/processes.ts'
-import type { LogItem, ObservedMember, ObservedMessage, RaftHistory } from './raft-history.ts'
+import type { Blockage, LogItem, ObservedMember, ObservedMessage, RaftHistory } from './raft-history.ts'
 
 /** The number of `LogItem`s that are kept from the end of each log. */
 const LOG_WINDOW = 24
@@ -41,15 +46,20 @@ const MAX_RECORDS = 100_000
  */
 const MAX_DETAILED_RECORDS = 20_000
 
+const NO_VALUES = {}
+
 export class RaftObserver implements CoreObserver {
   private readonly core: Core
+  private readonly keys: readonly string[]
+  private readonly blockages: Blockage[] = []
   private readonly changes = new Map<string, ObservedMember[]>()
   private readonly messages: ObservedMessage[] = []
-  /**
-   * Maps a member ID to the machine on which the member was last seen, or else to the machine in
-   * its peer URL.
-   */
+  /** Maps a member ID to the machine on which the member was last seen. */
   private readonly machines = new Map<string, string>()
+  /** Maps a member ID to the machine or address in the peer URL with which it was last read. */
+  private readonly urlHosts = new Map<string, string>()
+  /** For each machine, its last member's process and the disk on which that began its log. */
+  private readonly logDisks = new Map<string, { process: Process; disk: unknown }>()
   /** For each machine, the process last seen on it and that process's Raft status and leases as JSON. */
   private readonly seen = new Map<string, { readonly process: number; readonly status: string }>()
   /**
@@ -63,13 +73,16 @@ export class RaftObserver implements CoreObserver {
   private until: SimTime = Number.MAX_SAFE_INTEGER
   private skipped = 0
 
-  constructor(core: Core) {
+  /** @param keys The keys whose values are recorded. */
+  constructor(core: Core, keys: readonly string[]) {
     this.core = core
+    this.keys = keys
   }
 
   get history(): RaftHistory {
     const messages = this.messages.toSorted((a, b) => a.sentAt - b.sentAt)
-    return { members: Object.fromEntries(this.changes), messages, until: this.until }
+    const { changes, blockages, until } = this
+    return { members: Object.fromEntries(changes), messages, blockages, until }
   }
 
   private get isDetailed(): boolean {
@@ -117,6 +130,7 @@ export class RaftObserver implements CoreObserver {
     if (host === undefined || core.skipped !== this.skipped || !this.isDetailed) {
       for (const machine of core.machines) this.observe(machine)
     } else this.observe(core.machine(host))
+    if (host === undefined && core.seq !== this.seq) this.observeLinks()
     this.skipped = core.skipped
     this.seq = core.seq
     if (this.records > MAX_RECORDS) this.until = core.now
@@ -125,11 +139,43 @@ export class RaftObserver implements CoreObserver {
   private readonly machineOf: MachineResolver = (id, peerUrl = '') => {
     const known = this.machines.get(id)
     if (known !== undefined) return known
+    if (peerUrl === '') return this.urlHosts.get(id) ?? id.slice(0, 6)
     const [, host = ''] = /\/\/([^/:]*)/.exec(peerUrl) ?? []
     const { network, machines } = this.core
     const name = machines[network.names.get(host) ?? -1]?.name ?? host
-    if (name !== '') this.machines.set(id, name)
+    if (name !== '') this.urlHosts.set(id, name)
     return name || id.slice(0, 6)
+  }
+
+  private observeLinks(): void {
+    const connectivity = new Connectivity(this.core)
+    const names = this.core.worldConfig.machines.map(({ name }) => name)
+    const pairs = names.flatMap((a) =>
+      names.filter((b) => !connectivity.canHear(a, b)).map((b) => [a, b] as const),
+    )
+    if (!isSameJson(pairs, this.blockages.at(-1)?.pairs ?? []))
+      this.blockages.push({ seq: this.seq + 1, pairs })
+  }
+
+  /** Returns true if the log of a machine's last member is still on its disk. */
+  private keepsLog(machine: Machine): boolean {
+    const { process, disk } = this.logDisks.get(machine.name) ?? {}
+    const current = process && machine.disks.get(process.program)
+    if (!process || current === undefined || current !== disk) return false
+    return hasV3Api(process.etcdVersion)
+      ? findMemberFiles(machine, 'wal').paths.length > 0
+      : current.names().some((path) => path.endsWith('/log'))
+  }
+
+  private readValues(process: Process): ObservedMember['values'] {
+    if (this.keys.length === 0) return NO_VALUES
+    const view = this.core.programOf(process).program.inspect?.(process.state)
+    return Object.fromEntries(
+      this.keys.flatMap((key) => {
+        const value = view?.getV3?.(encodeUtf8(key)) ?? view?.getV2(encodeUtf8(key))
+        return value === undefined ? [] : [[key, decodeUtf8(value)]]
+      }),
+    )
   }
 
   private observe(machine: Machine): void {
@@ -139,7 +185,7 @@ export class RaftObserver implements CoreObserver {
     const found = this.findMember(machine)
     if (found === undefined) {
       this.seen.delete(name)
-      const log = machine.disks.size === 0 ? [] : (before?.log ?? [])
+      const log = before?.log.length && this.keepsLog(machine) ? before.log : []
       if (before !== undefined && (before.isRunning || log.length < before.log.length)) {
         this.record(name, {
           ...before,
@@ -157,6 +203,8 @@ export class RaftObserver implements CoreObserver {
     this.machines.set(view.id, name)
     const seen = this.seen.get(name)
     const previous = seen?.process === process.id ? before : undefined
+    if (this.logDisks.get(name)?.process !== process)
+      this.logDisks.set(name, { process, disk: machine.disks.get(process.program) })
     const log = this.readLog(view, previous?.log ?? [])
     // The log must be read before the status: only the log has the peer URL of a member that has
     // not started yet, and `machineOf` needs that URL.
@@ -165,11 +213,12 @@ export class RaftObserver implements CoreObserver {
     const timer = isIdle ? null : this.readTimer(process, view, previous?.timer ?? null)
     const leases = readLeases(view, machine)
     const { leaseCount = 0 } = view
-    const text = JSON.stringify([status, leases, leaseCount])
+    const values = this.readValues(process)
+    const text = JSON.stringify([status, leases, leaseCount, values])
     if (text === seen?.status && log === previous?.log && timer === previous.timer) return
     this.seen.set(name, { process: process.id, status: text })
     const overwritten = findOverwritten(view, previous)
-    this.record(name, { ...status, isRunning: true, timer, log, overwritten, leases, leaseCount })
+    this.record(name, { ...status, isRunning: true, timer, log, overwritten, leases, leaseCount, values })
   }
 
   private record(machine: string, state: Omit<ObservedMember, 't' | 'seq'>): void {

@@ -49,6 +49,7 @@ export function inspectEtcd04(etcd: Etcd04): MemberView {
         .map((node) => node.path)
         .filter((path) => !isHidden(path)),
     creationOf: (key) => peekNode(store, key)?.createdIndex,
+    expiryOf: (key) => store.expiries.entries.find(({ path }) => path === key)?.expirationUs,
     keys: () => ({ count: countFiles(store, '/'), v3: null, digest: digestStore(store) }),
   }
 }

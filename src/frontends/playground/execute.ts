@@ -32,7 +32,7 @@ export interface Execution {
  * which makes it possible to inject faults and to check health. If the replay produces different
  * events, the recorded events are used instead.
  *
- * @param observesRaft - Whether to record what the Raft view needs. Default: false.
+ * @param observesRaft - Whether to record what the pictures and the Raft view need. Default: false.
  * @throws {SimError} all codes of `buildScenario` and `readSavedRun`.
  */
 export function execute(spec: RunSpec, library: ScenarioLibrary, observesRaft = false): Execution {
@@ -94,6 +94,7 @@ function simulate(scenario: Scenario, spec: RunSpec, observesRaft: boolean): Exe
   // A saved trace already has its verdict, so opening it needs no property or bug in code.
   if (spec.trace === undefined) requireNeeds(simulation.scenario, {})
   const { endsAt, machines, endsWithWorkload = false } = simulation.scenario
+  if (observesRaft) simulation.observeRegistry()
   if (observesRaft && machines.length <= MAX_OBSERVED_MACHINES) simulation.observeRaft()
   const isShort = endsAt <= SHORT_US || endsWithWorkload
   const run = evaluateRun(

@@ -46,12 +46,12 @@ export function playTwoWorlds(spec: RunSpec, library: ScenarioLibrary): PlayResu
 }
 
 function drawWorld(simulation: Simulation): WorldPicture {
-  const { scenario, trace, now } = simulation
+  const { scenario, trace, now, world } = simulation
   const machines = scenario.machines.map(({ name, privateIpv4 }) => ({
     name,
     ip: privateIpv4 ?? '',
   }))
-  const frames = buildFrames(trace.unrepeated(), machines, new Set(), [now])
+  const frames = buildFrames(trace.unrepeated(), machines, world.registries, new Set(), [now])
   const observer = {
     name: TWO_WORLDS.machine,
     machines,

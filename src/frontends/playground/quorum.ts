@@ -68,7 +68,8 @@ export function violationsAt({ raft, violations }: Playback, frame: Frame) {
 /**
  * Returns the voters in a connected group of machines, and whether they have a quorum, as in
  * `lacks quorum 2 of 3`. Of several clusters, it describes the one with the most running voters in the
- * group. Returns undefined if the group has no voters.
+ * group. They have a quorum if one of them hears a majority, which a fault other than a partition can
+ * prevent too. Returns undefined if the group has no voters.
  */
 export function describeQuorum(playback: Playback, frame: Frame, group: readonly string[]) {
   const states = membersAt(playback.raft, frame)
@@ -83,7 +84,11 @@ export function describeQuorum(playback: Playback, frame: Frame, group: readonly
     .sort((a, b) => b.voters.filter(isRunning).length - a.voters.filter(isRunning).length)
   if (side === undefined) return undefined
   const { voters, voterCount } = side
-  const hasQuorum = isMajority(voters.filter(isRunning).length, voterCount)
+  const { pairs = [] } = playback.raft?.blockages.findLast(({ seq }) => seq <= frame.seq) ?? {}
+  const running = voters.filter(isRunning)
+  const countHeard = (name: string) =>
+    running.filter((other) => !pairs.some(([a, b]) => a === name && b === other)).length
+  const hasQuorum = running.some((name) => isMajority(countHeard(name), voterCount))
   const size = formatQuorumSize(voterCount)
   return { voters, hasQuorum, size, text: `${hasQuorum ? 'has' : 'lacks'} quorum ${size}` }
 }

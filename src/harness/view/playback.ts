@@ -16,7 +16,7 @@ export type UserChanges = Pick<
 function toPlaybackMachine(config: MachineConfig): PlaybackMachine {
   const { name, bare, isAppHost, etcd, userData, datasources } = config
   const isClient = isAppHost ?? (!bare && (etcd ?? userData ?? datasources) === undefined)
-  return { name, ip: addressOf(config), ...(isClient && { client: { isOnAtStart: bare } }) }
+  return { name, ip: addressOf(config), isBare: bare, isClient }
 }
 
 /** Creates the playback of a run. With `raft`, it includes the Raft view. */

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { readClusterHistory } from '../../../src/analysis/render/playback/cluster-events.ts'
 import { builtinPath } from '../../../src/harness/files/package.ts'
 import { Replay } from '../../../src/harness/run/replay.ts'
 import { createRunPlayback } from '../../../src/harness/view/playback.ts'
@@ -11,10 +12,12 @@ const UNCHANGED = { changedAt: null, pauses: [], frameStarts: [] }
 function playScenario(name: string, { isObserved = false } = {}) {
   const simulation = Simulation.start(loadScenario(builtinPath(name)))
   if (isObserved) simulation.observeRaft()
+  simulation.observeRegistry()
   simulation.runUntil(simulation.scenario.endsAt)
   const { scenario, trace, raftHistory: raft } = simulation
   const violations = simulation.violations()
-  return createRunPlayback({ scenario, trace, violations, raft }, UNCHANGED)
+  const history = readClusterHistory(simulation.world)
+  return createRunPlayback({ scenario, trace, violations, raft, history }, UNCHANGED)
 }
 
 test('assigns consecutive frames to the narration steps', () => {

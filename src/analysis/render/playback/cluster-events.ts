@@ -1,6 +1,7 @@
 // The key events about a cluster as a whole: changes of its members, and of whether it has a quorum.
 // They come from the world's own record, which the diagnoses and the report read too.
 
+import { hostOf } from '../../../base/address.ts'
 import { formatQuorumSize } from '../../../base/majority.ts'
 import { findCurrentAt } from '../../../base/sorted.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
@@ -8,6 +9,7 @@ import type { SimTime } from '../../../base/time.ts'
 import type { Outage } from '../../../world/availability.ts'
 import type { Configuration } from '../../../world/configuration.ts'
 import type { Following } from '../../../world/membership.ts'
+import type { RegistrySample } from '../../../world/registry-observer.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { SimulatedWorld } from '../../../world/world.ts'
 import { areApart, type ClusterChange } from './raft-logs.ts'
@@ -17,15 +19,18 @@ export interface ClusterHistory {
   readonly configurations: readonly Configuration[]
   readonly outages: readonly Outage[]
   readonly followings: readonly Following[]
+  /** The contents of the scenario's discovery token. Empty if they were not recorded. */
+  readonly registries: readonly RegistrySample[]
 }
 
 /** The history is empty without a world, as for a saved trace that cannot be run again. */
 export const readClusterHistory = (
-  world?: Pick<SimulatedWorld, 'membership' | 'availability'>,
+  world?: Pick<SimulatedWorld, 'membership' | 'availability' | 'registries'>,
 ): ClusterHistory => ({
   configurations: world?.membership.history ?? [],
   outages: world?.availability.outages ?? [],
   followings: world?.membership.followings ?? [],
+  registries: world?.registries ?? [],
 })
 
 interface Change {
@@ -50,6 +55,20 @@ export function findClusterEvents(
     const seq = seqAt(t)
     return { seq, endSeq: seq, t, machine: null, text, shownAs: 'step', isOfCluster: true } as const
   })
+}
+
+/** Returns a key event for each address that expires in the discovery registry. */
+export function findExpiries(events: readonly TraceRecord[], { registries }: ClusterHistory) {
+  return registries.flatMap(({ seq: from, rows }, position) =>
+    Object.entries(rows).flatMap(([key, { value, isExpired }]) => {
+      if (!isExpired || registries[position - 1]?.rows[key]?.isExpired) return []
+      const record = events.find(({ seq, event }) => seq >= from && event.kind === 'store.expired')
+      if (record === undefined) return []
+      const { seq, t, machine } = record
+      const text = `The peer address ${hostOf(value)} expires.`
+      return { seq, endSeq: seq, t, machine, text, shownAs: 'step' } as const
+    }),
+  )
 }
 
 function listCrossings({ followings }: ClusterHistory, moves: readonly ClusterChange[]) {

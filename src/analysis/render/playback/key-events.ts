@@ -1,4 +1,3 @@
-import { hostOf } from '../../../base/address.ts'
 import { isSameJson } from '../../../base/json.ts'
 import { findCurrentAt } from '../../../base/sorted.ts'
 import { capitalize } from '../../../base/text/capitalize.ts'
@@ -49,10 +48,10 @@ import {
 import { findLeaseChanges } from '../lease-changes.ts'
 import { findRemovals, isImpliedByStep, type Removals } from '../removals.ts'
 import { type Campaign, describeFailedCampaign, recordRefusal, recordRequest } from './campaigns.ts'
-import { type ClusterHistory, findClusterEvents, readClusterHistory } from './cluster-events.ts'
+import { type ClusterHistory, findClusterEvents, findExpiries, readClusterHistory } from './cluster-events.ts'
 import { describeOneWay } from './one-way.ts'
 import { areApart, type ClusterChange, findClusterChanges } from './raft-logs.ts'
-import { type RegistryRow, RegistryTracker } from './registry-state.ts'
+import { findPartialHeals } from './partitions.ts'
 
 /** An event that changes the course of a run, with a one-sentence description. */
 export interface KeyEvent {
@@ -152,21 +151,13 @@ export function findKeyEvents(
     isV04: false,
   }
   const leaseChanges = findLeaseChanges(events)
-  const tracker = new RegistryTracker()
-  let registry: Readonly<Record<string, RegistryRow>> = {}
+  const partialHeals = findPartialHeals(events)
   const isFolded = createRepetitionFilter(state.outcomes)
   for (const recorded of events) {
     if (isFolded(recorded)) continue
     const { seq, t, machine, event } = recorded
     state.isV04 ||= revealsEtcd04(recorded)
     const own = { seq, endSeq: seq, t, machine }
-    const before = registry
-    registry = tracker.next(before, recorded)
-    if (event.kind === 'store.expired' && registry !== before) {
-      const [, row] = Object.entries(before).find(([key, one]) => one !== registry[key]) ?? []
-      const text = `The peer address ${hostOf(row?.value ?? '')} expires.`
-      keyEvents.push({ ...own, text, shownAs: 'step' })
-    }
     // The caption of a request says enough about its grant.
     const lease = leaseChanges.get(seq)
     if (lease !== undefined && lease.kind !== 'lease.granted')
@@ -186,7 +177,10 @@ export function findKeyEvents(
     if (cause !== undefined) keyEvents.push({ ...own, text: cause, shownAs: 'cause' })
     const change = roleIn(recorded, state)
     const sentence = describeKeyEvent(state, recorded)
-    const text = sentence && (mergeFaults(state, recorded, keyEvents) ?? sentence)
+    const partialHeal = partialHeals.get(seq)
+    const text = partialHeals.has(seq)
+      ? partialHeal && toSentence(partialHeal)
+      : sentence && (mergeFaults(state, recorded, keyEvents) ?? sentence)
     if (since && campaign !== state.campaigns.get(machine ?? '') && t - since.t >= SLOW_CAMPAIGN_US)
       keyEvents.push(toKeyEvent(campaign, t - since.t))
     const isLeaderChange = change.role === 'leader' || change.role === 'former-leader'
@@ -203,6 +197,7 @@ export function findKeyEvents(
     keyEvents.push({ ...own, seq: begin.seq, t: begin.t, text, shownAs, ...change, ...doubt })
   }
   for (const campaign of state.campaigns.values()) keyEvents.push(toKeyEvent(campaign))
+  keyEvents.push(...findExpiries([...events], history))
   keyEvents.push(...findClusterEvents([...events], history, machines, state.moves))
   return keyEvents.sort((a, b) => a.seq - b.seq)
 }

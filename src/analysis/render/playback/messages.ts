@@ -22,8 +22,10 @@ import { V3DiscoveryMessages } from '../v3-discovery-messages.ts'
 export interface PlaybackMachine {
   readonly name: string
   readonly ip: string
-  /** Set if nothing starts etcd when the machine boots, and only clients are meant to run on it. */
-  readonly client?: { readonly isOnAtStart: boolean }
+  /** True if the machine is on from the start, and runs only the programs that steps start. */
+  readonly isBare?: boolean
+  /** True if nothing starts etcd when the machine boots, and only clients are meant to run on it. */
+  readonly isClient?: boolean
 }
 
 /**

@@ -2,7 +2,7 @@
 // `Playback`: frames, captioned steps, one timeline lane per machine, journal lines and violations.
 //
 // `scene.ts` folds events into the visible state, using `messages.ts`, `partitions.ts` and
-// `registry-state.ts`. `frames.ts` groups those states into frames, and `steps.ts` the frames into
+// the recorded samples of the discovery registry. `frames.ts` groups those states into frames, and `steps.ts` the frames into
 // steps. `captions.ts` takes captions from the scenario's narration, or from `key-events.ts` once
 // the user has changed the run.
 //
@@ -143,7 +143,7 @@ export function createPlayback(source: PlaybackSource): Playback {
     ...captions.flatMap(({ seq, endSeq }) => [seq, endSeq ?? seq]),
     ...[...captions.flatMap(({ clauses }) => clauses), ...violations].map(({ seq }) => seq),
   ])
-  const traced = buildFrames(all, machines, boundaries, [...(source.checkTimes ?? []), ...pauses])
+  const traced = buildFrames(all, machines, history.registries, boundaries, [...(source.checkTimes ?? []), ...pauses])
   const hasMember = Object.keys(source.raft?.members ?? {}).length > 0
   const raft = hasMember || captions.some(({ show }) => show) ? source.raft : undefined
   const { stops, frames } = createSteps({
@@ -202,7 +202,7 @@ export function createPlayback(source: PlaybackSource): Playback {
 function findStops(events: readonly TraceRecord[], { machines, raft }: PlaybackSource) {
   const states = Object.values(raft?.members ?? {}).flat()
   if (raft === undefined || states.every(({ isRunning }) => isRunning)) return []
-  const frames = addRaftFrames(buildFrames(events, machines, new Set()), raft, events)
+  const frames = addRaftFrames(buildFrames(events, machines, [], new Set()), raft, events)
   return findStopEvents(markStoppedMembers(frames, raft), events)
 }
 
@@ -232,13 +232,9 @@ function collectBootTimes(
   events: readonly TraceRecord[],
   machines: readonly PlaybackMachine[],
 ): Playback['boots'] {
-  const boots = new Map<string, SimTime[]>(machines.map(({ name }) => [name, []]))
-  for (const { t, machine, event } of events) {
-    const times = boots.get(machine ?? '')
-    // A bare machine has no event for its first boot.
-    const isFirstProcess = event.kind === 'process.started' && times?.length === 0
-    if (event.kind === 'machine.powered-on' || isFirstProcess) times?.push(t)
-  }
+  const boots = new Map<string, SimTime[]>(machines.map(({ name, isBare }) => [name, isBare ? [0] : []]))
+  for (const { t, machine, event } of events)
+    if (event.kind === 'machine.powered-on') boots.get(machine ?? '')?.push(t)
   return Object.fromEntries(boots)
 }
 

@@ -98,7 +98,7 @@ export function keepShown(history: RaftHistory, frames: readonly Frame[]): RaftH
     while ((frames[next]?.t ?? Number.POSITIVE_INFINITY) < message.sentAt) next += 1
     return isInFlight(message, frames[next]?.t ?? -1)
   })
-  return { members: Object.fromEntries(members), messages, until: history.until }
+  return { ...history, members: Object.fromEntries(members), messages }
 }
 
 const STOPPED: Participant = { state: 'running', phase: 'stopped', status: 'stopped', term: null }

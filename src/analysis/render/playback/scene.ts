@@ -3,13 +3,13 @@ import { readCommand } from '../../../etcd/etcdctl/command-line.ts'
 import type { EtcdctlEvent } from '../../../etcd/etcdctl/event.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
+import type { Registry, RegistrySample } from '../../../world/registry-observer.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { Learners } from '../../health/learners.ts'
 import { formatDiscoveryFailure } from '../format-event.ts'
 import { classifyExchange } from '../format-http.ts'
 import { MessageTracker, type PlaybackMachine, type PlaybackMessage } from './messages.ts'
 import { type ActivePartition, updatePartitions } from './partitions.ts'
-import { type RegistryRow, RegistryTracker } from './registry-state.ts'
 import { type ServiceState, ServiceTracker } from './service-state.ts'
 
 /** Determines the line style of a machine, both in the diagram and on the timeline. */
@@ -27,6 +27,8 @@ export type ParticipantState =
 type ParticipantPhase =
   | 'powered-off'
   | 'booting'
+  /** A bare machine is on, and no step has started etcd. */
+  | 'idle'
   | 'paused'
   | 'config-rejected'
   | 'exited'
@@ -70,8 +72,8 @@ export interface Scene {
   readonly actors: Readonly<Record<string, Participant>>
   /** The latest message, or null if it is no longer recent. */
   readonly message: PlaybackMessage | null
-  /** The discovery registry, by key. */
-  readonly registry: Readonly<Record<string, RegistryRow>>
+  /** The keys of the scenario's discovery token. Empty if they were not recorded. */
+  readonly registry: Registry
   readonly service: ServiceState
   readonly partitions: readonly ActivePartition[]
 }
@@ -90,15 +92,15 @@ export const isPoweredOff = (actor: Participant | undefined): boolean =>
 /** Returns true from the time that a machine is powered on until its etcd has a role or exits. */
 export const isStarting = ({ state, phase }: Participant): boolean =>
   state === 'running'
-    ? !['proxy', 'standby', 'stopped', 'client'].includes(phase)
+    ? !['proxy', 'standby', 'stopped', 'client', 'idle'].includes(phase)
     : phase === 'booting'
 
 /** Folds trace events into scenes. */
 export class SceneBuilder {
   private readonly messages: MessageTracker
-  /** The machines that are meant to run only clients. */
-  private readonly clients: ReadonlySet<string>
-  private readonly registryTracker = new RegistryTracker()
+  private readonly machines: readonly PlaybackMachine[]
+  /** The samples that no scene has shown yet, newest first. */
+  private readonly registries: RegistrySample[]
   private readonly serviceTracker = new ServiceTracker()
   private readonly learners = new Learners()
   /** The state of each paused machine before the pause. */
@@ -108,15 +110,16 @@ export class SceneBuilder {
   /** The statuses to show before and after a lock or election is won, by etcdctl command ID. */
   private readonly lockStatuses = new Map<string, readonly [string, string]>()
 
-  constructor(machines: readonly PlaybackMachine[]) {
+  constructor(machines: readonly PlaybackMachine[], registries: readonly RegistrySample[] = []) {
     this.messages = new MessageTracker(machines)
-    this.clients = new Set(machines.flatMap(({ name, client }) => (client ? name : [])))
+    this.machines = machines
+    this.registries = registries.filter(({ seq }) => seq > 0).reverse()
   }
 
-  /** Returns the scene before the first event, in which only the hosts of clients are on. */
+  /** Returns the scene before the first event, in which only the bare machines are on. */
   static first(machines: readonly PlaybackMachine[]): Scene {
     const actors = Object.fromEntries(
-      machines.map(({ name, client }) => [name, client?.isOnAtStart ? runs('client') : OFF]),
+      machines.map((one) => [one.name, one.isBare ? poweredOn(one) : OFF]),
     )
     return { t: 0, actors, message: null, registry: {}, service: 'up', partitions: [] }
   }
@@ -132,7 +135,9 @@ export class SceneBuilder {
     const message = this.messages.next(recorded, actor?.state === 'follower')
     const updated =
       actor && machine !== null ? this.updateWithBlockage(machine, actor, recorded) : actor
-    const registry = this.registryTracker.next(before.registry, recorded)
+    let { registry } = before
+    while ((this.registries.at(-1)?.seq ?? Number.POSITIVE_INFINITY) <= recorded.seq)
+      registry = this.registries.pop()?.rows ?? registry
     const partitions = updatePartitions(before.partitions, recorded.event)
     const service = this.serviceTracker.next(recorded)
     const isSame =
@@ -180,7 +185,7 @@ export class SceneBuilder {
   ): Participant {
     switch (event.kind) {
       case 'machine.powered-on':
-        return this.clients.has(machine) ? runs('client') : off('booting')
+        return poweredOn(this.machines.find(({ name }) => name === machine))
       case 'machine.paused':
         this.paused.set(machine, current)
         return reuseIfEqual(current, off('paused'))
@@ -240,6 +245,11 @@ function off(phase: ParticipantPhase, status: string = phase): Participant {
   return { state: 'off', phase, status, term: null }
 }
 
+function poweredOn({ isClient, isBare }: Partial<PlaybackMachine> = {}): Participant {
+  if (isClient) return runs('client')
+  return isBare ? runs('idle', 'on, no etcd') : off('booting')
+}
+
 function applyEvent(current: Participant, event: TraceRecord['event']): Participant {
   switch (event.kind) {
     case 'machine.powered-off':
@@ -250,7 +260,7 @@ function applyEvent(current: Participant, event: TraceRecord['event']): Particip
     case 'process.started':
       if (isEtcd(event.program)) return runs('starting')
       // A client-only machine.
-      return event.program === 'etcdctl' && (isPoweredOff(current) || current.phase === 'booting')
+      return event.program === 'etcdctl' && ['idle', 'booting'].includes(current.phase)
         ? runs('client')
         : current
     case 'process.exited':

@@ -88,7 +88,8 @@ export class ReplicationRows {
         return this.appendRows(recorded, machine, event)
       case 'raft.applied':
         return this.applyRows(recorded, machine)
-      case 'member.added': {
+      case 'member.added':
+      case 'member.updated': {
         const host = this.machines.get(event.peerUrl) ?? hostOf(event.peerUrl)
         return this.changeRows(recorded, machine, { member: event.peerId, host })
       }
@@ -122,7 +123,7 @@ export class ReplicationRows {
   }
 
   /**
-   * Adds a member to a machine's member list, or removes it if `host` is null. Several changes at
+   * Adds a member to a machine's member list or updates it, or removes it if `host` is null. Several changes at
    * one instant get one row, with the resulting list.
    */
   private changeRows(
@@ -156,7 +157,7 @@ export class ReplicationRows {
 const isMembershipChange = (event: TraceEvent): boolean =>
   event.kind === 'store.changed'
     ? event.key === `/_etcd/machines/${event.name}` && event.operation === 'create'
-    : event.kind === 'member.added' || event.kind === 'member.removed'
+    : ['member.added', 'member.updated', 'member.removed'].includes(event.kind)
 
 const FAULT = { sign: '✗', style: 'fault' } as const
 

@@ -16,6 +16,7 @@ import {
   keyRequestOf,
   type RequestOutcome,
 } from '../../requests/outcome.ts'
+import { findPartialHeals } from '../playback/partitions.ts'
 import { formatAction, formatHealedFault, isShownAsNote } from '../format-action.ts'
 import {
   describeEtcdctlCall,
@@ -77,8 +78,8 @@ interface RowState {
    */
   readonly removed: Set<string>
   readonly removals: Removals
-  /** See `findOneWayTexts`. */
-  readonly oneWayTexts: ReadonlyMap<number, string | undefined>
+  /** See `findOneWayTexts` and `findPartialHeals`. */
+  readonly partitionTexts: ReadonlyMap<number, string | undefined>
   /**
    * True if the discovery service is a multi-member cluster, whose machines get their own lanes.
    */
@@ -138,7 +139,7 @@ export function buildWalkRows(
     owners: new Map(),
     removed: new Set(),
     removals: findRemovals(events),
-    oneWayTexts: findOneWayTexts(events),
+    partitionTexts: new Map([...findOneWayTexts(events), ...findPartialHeals(events)]),
     isServiceShown: events.some(
       ({ machine }) => isDiscoveryHost(machine) && machine !== DISCOVERY_HOST,
     ),
@@ -321,8 +322,8 @@ function toRow(state: RowState, recorded: TraceRecord): WalkRow | undefined {
   }
   const change = state.leaseChanges.get(recorded.seq)
   if (change !== undefined) return leaseRow(recorded, change)
-  if (state.oneWayTexts.has(recorded.seq)) {
-    const text = state.oneWayTexts.get(recorded.seq)
+  if (state.partitionTexts.has(recorded.seq)) {
+    const text = state.partitionTexts.get(recorded.seq)
     return text === undefined ? undefined : { kind: 'note', t, text: `! ${text}`, style: 'plain' }
   }
   if (state.removals.passingRoles.has(recorded.seq)) return undefined

@@ -50,7 +50,7 @@ export function RegistryCard({ card, registry, t, service, state, size }: Regist
   const name = isShort || width >= 400 ? 'Discovery registry' : 'Registry'
   const sized = name + (OUTAGE_NOTES[state] ?? (size === null ? '' : `, size ${size}`))
   const title = isShort && '_state' in registry ? `${sized}, started` : sized
-  const heading = columns === 0 ? `${title}: ${count} peers` : title
+  const heading = columns === 0 && count > 0 ? `${title}: ${count} peers` : title
   return (
     <g>
       <CardFace x={x} y={y} width={width} height={height} state={state} />

@@ -8,7 +8,9 @@ type Row = Frame['registry'][string]
 /** Shows the discovery registry as `curl` or `etcdctl` would get it from the service. */
 export function RegistryPanel() {
   const { registry } = currentFrame.value
-  const { service, directory, v3Prefix } = currentRun.value
+  const { service, directory, v3Prefix, playback } = currentRun.value
+  if (service !== null && playback.history.registries.length === 0)
+    return <p class="quiet">A view-only trace does not have the contents of the registry.</p>
   if (v3Prefix !== null) return <V3Registry prefix={v3Prefix} rows={Object.values(registry)} />
   const { _state: state, ...rows } = registry
   if (directory === null) return <p class="quiet">The discovery registry is empty.</p>

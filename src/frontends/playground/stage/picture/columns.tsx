@@ -14,7 +14,7 @@ import { LogEntry } from '../raft/log-entry.tsx'
 import { ElectionTimer } from '../raft/member.tsx'
 import { membersBeforeStep } from '../raft/state.ts'
 import { findAbsence, MachineBox, MachineButton, participantWithPreview } from '../stage-parts.tsx'
-import { findLastEntry, readValue } from './content.ts'
+import { findLastEntry } from './content.ts'
 import {
   Arrow,
   Backing,
@@ -277,7 +277,7 @@ export function Values({ layout: { top, xOf }, content }: PartProps) {
   if (key === undefined) return null
   const valueOn = (name: string) => {
     const member = members.get(name)
-    return member?.isRunning ? readValue(currentRun.value, name, key, member) : undefined
+    return member?.isRunning ? (member.values[key] ?? null) : undefined
   }
   const groups = clusters.flatMap((cluster) =>
     [...new Set(cluster.map(valueOn))].flatMap((value) =>
@@ -298,13 +298,13 @@ export function Values({ layout: { top, xOf }, content }: PartProps) {
             <Backing
               x={x}
               y={top.value + 41}
-              width={Math.max(140, 32 * value.length, 13 * key.length)}
+              width={Math.max(140, 32 * (value?.length ?? 0), 13 * key.length)}
               height={80}
             />
             <text class="key-value" x={x} y={top.value + 22}>
               <tspan class="code quiet">{key}</tspan>
-              <tspan class={value === '' ? 'large quiet' : 'large'} x={x} dy="46">
-                {value || 'not set'}
+              <tspan class={value === null ? 'large quiet' : 'large'} x={x} dy="46">
+                {value === null ? 'not set' : value || '""'}
               </tspan>
             </text>
           </g>

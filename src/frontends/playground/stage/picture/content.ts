@@ -56,7 +56,11 @@ export function readContent(run: PlaygroundRun, step: PlaybackStep, cursor: numb
   const requests = hasPart(show, 'requests')
     ? listChangedOperations(playback.raft?.operations ?? [], before?.seq ?? 0, frame.seq)
     : []
-  const isWritten = (key: string) => [...members].some(([on, now]) => readValue(run, on, key, now))
+  // A key that has been deleted or has expired stays in the picture, as "not set".
+  const isWritten = (key: string) =>
+    Object.values(playback.raft?.members ?? {}).some((states) =>
+      states.some(({ t, values }) => t <= frame.t && Object.hasOwn(values, key)),
+    )
   return {
     show,
     frame,
@@ -162,15 +166,4 @@ function listOutlines(show: Parts, clusters: readonly FrameCluster[]): readonly 
     }),
   )
   return [...ofClusters, ...majorities]
-}
-
-/** Returns the value that a member's last committed put of a key has written. Empty if there is none. */
-export function readValue(run: PlaygroundRun, machine: string, key: string, now: ObservedMember) {
-  const states = run.playback.raft?.members[machine] ?? []
-  const { command = '' } =
-    states
-      .slice(0, states.indexOf(now) + 1)
-      .flatMap(({ log, commitIndex }) => log.filter(({ index }) => index <= commitIndex))
-      .findLast((entry) => entry.kind === 'data' && entry.command.split(' ')[1] === key) ?? {}
-  return command.split(' ').slice(2).join(' ')
 }
