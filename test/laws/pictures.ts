@@ -9,7 +9,8 @@
 // - Of the faults of the network, only partitions are drawn. The quorum takes the others into account.
 // - The registry is that of the scenario's own token. While its service is down or has no leader, it
 //   is the last one that the service had.
-// - A member list is the committed one, which a member that lags behind does not have yet.
+// - A member list is the committed one, and so is the role of a learner. A member that lags behind may
+//   not know of them yet.
 
 import { findPartitionBetween } from '../../src/analysis/render/playback/partitions.ts'
 import type { Frame } from '../../src/analysis/render/playback/frames.ts'
@@ -85,7 +86,12 @@ const FACTS = {
       .map((name) => {
         const { phase = '', term = null } = moment.frame.actors[name] ?? {}
         const hasRole = term !== null || phase === 'proxy' || phase === 'standby'
-        return [name, hasRole ? phase : 'none', roleOf(moment, name)]
+        const { members, voters } = moment.simulation.world.membership.current
+        const role = roleOf(moment, name)
+        // A member's own list may not have its addition or its promotion yet.
+        const committed = voters.includes(name) ? 'follower' : members.includes(name) ? 'learner' : phase
+        const isLagging = ['follower', 'learner'].includes(role) && ['follower', 'learner'].includes(phase) && phase === committed
+        return [name, hasRole ? phase : 'none', isLagging ? phase : role]
       }),
 
   term: (moment) =>

@@ -94,7 +94,7 @@ function simulate(scenario: Scenario, spec: RunSpec, observesRaft: boolean): Exe
   // A saved trace already has its verdict, so opening it needs no property or bug in code.
   if (spec.trace === undefined) requireNeeds(simulation.scenario, {})
   const { endsAt, machines, endsWithWorkload = false } = simulation.scenario
-  if (observesRaft) simulation.observeRegistry()
+  if (observesRaft) simulation.observeScenes()
   if (observesRaft && machines.length <= MAX_OBSERVED_MACHINES) simulation.observeRaft()
   const isShort = endsAt <= SHORT_US || endsWithWorkload
   const run = evaluateRun(

@@ -72,7 +72,7 @@ export function computeTwoWorlds<P>(
   const start = (...more: readonly Step[]) =>
     FAULTS.map((fault) => {
       const simulation = Simulation.start({ ...base, seed, steps: [], expect: [], endsAt: END })
-      simulation.observeRegistry()
+      simulation.observeScenes()
       simulation.scheduleSteps(parseSteps([fault, ...more, ...WRITES], simulation.stepScope))
       return simulation
     })

@@ -12,7 +12,7 @@ const UNCHANGED = { changedAt: null, pauses: [], frameStarts: [] }
 function playScenario(name: string, { isObserved = false } = {}) {
   const simulation = Simulation.start(loadScenario(builtinPath(name)))
   if (isObserved) simulation.observeRaft()
-  simulation.observeRegistry()
+  simulation.observeScenes()
   simulation.runUntil(simulation.scenario.endsAt)
   const { scenario, trace, raftHistory: raft } = simulation
   const violations = simulation.violations()

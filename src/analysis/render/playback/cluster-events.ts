@@ -9,28 +9,26 @@ import type { SimTime } from '../../../base/time.ts'
 import type { Outage } from '../../../world/availability.ts'
 import type { Configuration } from '../../../world/configuration.ts'
 import type { Following } from '../../../world/membership.ts'
-import type { RegistrySample } from '../../../world/registry-observer.ts'
+import { NO_SCENES, type SceneHistory } from '../../../world/scene-observer.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { SimulatedWorld } from '../../../world/world.ts'
 import { areApart, type ClusterChange } from './raft-logs.ts'
 
 /** What the world has recorded about the cluster that it follows, oldest first. */
-export interface ClusterHistory {
+export interface ClusterHistory extends SceneHistory {
   readonly configurations: readonly Configuration[]
   readonly outages: readonly Outage[]
   readonly followings: readonly Following[]
-  /** The contents of the scenario's discovery token. Empty if they were not recorded. */
-  readonly registries: readonly RegistrySample[]
 }
 
 /** The history is empty without a world, as for a saved trace that cannot be run again. */
 export const readClusterHistory = (
-  world?: Pick<SimulatedWorld, 'membership' | 'availability' | 'registries'>,
+  world?: Pick<SimulatedWorld, 'membership' | 'availability' | 'scenes'>,
 ): ClusterHistory => ({
   configurations: world?.membership.history ?? [],
   outages: world?.availability.outages ?? [],
   followings: world?.membership.followings ?? [],
-  registries: world?.registries ?? [],
+  ...(world?.scenes ?? NO_SCENES),
 })
 
 interface Change {

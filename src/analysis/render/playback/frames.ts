@@ -1,5 +1,5 @@
 import type { SimTime } from '../../../base/time.ts'
-import type { RegistrySample } from '../../../world/registry-observer.ts'
+import type { SceneHistory } from '../../../world/scene-observer.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { PlaybackMachine } from './messages.ts'
 import { findIsolatedGroups } from './partitions.ts'
@@ -32,11 +32,11 @@ export interface Frame extends Scene {
 export function buildFrames(
   events: Iterable<TraceRecord>,
   machines: readonly PlaybackMachine[],
-  registries: readonly RegistrySample[],
+  history: SceneHistory,
   boundaries: ReadonlySet<number>,
   checkTimes: readonly SimTime[] = [],
 ): readonly Frame[] {
-  const builder = new SceneBuilder(machines, registries)
+  const builder = new SceneBuilder(machines, history)
   const names = new Set(machines.map(({ name }) => name))
   let scene = SceneBuilder.first(machines)
   let acting = machines[0]?.name ?? ''

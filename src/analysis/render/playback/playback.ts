@@ -2,7 +2,7 @@
 // `Playback`: frames, captioned steps, one timeline lane per machine, journal lines and violations.
 //
 // `scene.ts` folds events into the visible state, using `messages.ts`, `partitions.ts` and
-// the recorded samples of the discovery registry. `frames.ts` groups those states into frames, and `steps.ts` the frames into
+// the roles and the registry that a `SceneObserver` has read from the world. `frames.ts` groups those states into frames, and `steps.ts` the frames into
 // steps. `captions.ts` takes captions from the scenario's narration, or from `key-events.ts` once
 // the user has changed the run.
 //
@@ -125,7 +125,7 @@ export function createPlayback(source: PlaybackSource): Playback {
   const keyEvents = [
     ...pauses.map((t) => createSkipEvent(all, t)),
     ...findKeyEvents(all, names, history),
-    ...findStops(all, source),
+    ...findStops(all, source, history),
     ...(source.skipped ?? []).flatMap(({ seq: at, text }) =>
       all
         .filter(({ seq }) => seq === at)
@@ -143,7 +143,7 @@ export function createPlayback(source: PlaybackSource): Playback {
     ...captions.flatMap(({ seq, endSeq }) => [seq, endSeq ?? seq]),
     ...[...captions.flatMap(({ clauses }) => clauses), ...violations].map(({ seq }) => seq),
   ])
-  const traced = buildFrames(all, machines, history.registries, boundaries, [...(source.checkTimes ?? []), ...pauses])
+  const traced = buildFrames(all, machines, history, boundaries, [...(source.checkTimes ?? []), ...pauses])
   const hasMember = Object.keys(source.raft?.members ?? {}).length > 0
   const raft = hasMember || captions.some(({ show }) => show) ? source.raft : undefined
   const { stops, frames } = createSteps({
@@ -163,7 +163,8 @@ export function createPlayback(source: PlaybackSource): Playback {
   )
   return {
     frames,
-    history,
+    // The frames have the roles now.
+    history: { ...history, roles: {} },
     stops,
     lanes,
     boots: collectBootTimes(all, machines),
@@ -199,10 +200,10 @@ export function createPlayback(source: PlaybackSource): Playback {
  * Returns a key event for each member whose Raft stops. That shows only in frames, and the playback's
  * frames are built from the key events, so this function builds preliminary ones.
  */
-function findStops(events: readonly TraceRecord[], { machines, raft }: PlaybackSource) {
+function findStops(events: readonly TraceRecord[], { machines, raft }: PlaybackSource, history: ClusterHistory) {
   const states = Object.values(raft?.members ?? {}).flat()
   if (raft === undefined || states.every(({ isRunning }) => isRunning)) return []
-  const frames = addRaftFrames(buildFrames(events, machines, [], new Set()), raft, events)
+  const frames = addRaftFrames(buildFrames(events, machines, history, new Set()), raft, events)
   return findStopEvents(markStoppedMembers(frames, raft), events)
 }
 

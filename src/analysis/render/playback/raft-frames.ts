@@ -8,7 +8,7 @@ import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { Frame } from './frames.ts'
 import type { KeyEvent } from './key-events.ts'
 import { isInFlight, isPeriodic, memberAt } from './raft-state.ts'
-import type { Participant } from './scene.ts'
+import { STOPPED } from './scene.ts'
 
 /** A time at which a frame is added, and the reason for the frame. */
 type Instant = Pick<Frame, 't' | 'source'>
@@ -100,8 +100,6 @@ export function keepShown(history: RaftHistory, frames: readonly Frame[]): RaftH
   })
   return { ...history, members: Object.fromEntries(members), messages }
 }
-
-const STOPPED: Participant = { state: 'running', phase: 'stopped', status: 'stopped', term: null }
 
 /** Marks the members whose Raft has stopped while their etcd runs on. The trace has no event for that. */
 export function markStoppedMembers(frames: readonly Frame[], history: RaftHistory): Frame[] {

@@ -3,7 +3,7 @@ import { readCommand } from '../../../etcd/etcdctl/command-line.ts'
 import type { EtcdctlEvent } from '../../../etcd/etcdctl/event.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
-import type { Registry, RegistrySample } from '../../../world/registry-observer.ts'
+import { NO_SCENES, type Registry, type RegistrySample, type RoleSample, type SceneHistory } from '../../../world/scene-observer.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { Learners } from '../../health/learners.ts'
 import { formatDiscoveryFailure } from '../format-event.ts'
@@ -95,12 +95,16 @@ export const isStarting = ({ state, phase }: Participant): boolean =>
     ? !['proxy', 'standby', 'stopped', 'client', 'idle'].includes(phase)
     : phase === 'booting'
 
-/** Folds trace events into scenes. */
+/**
+ * Folds trace events into scenes. An event gives a role its exact place among the events of an instant,
+ * and is all that a view-only trace has. Where the world was observed, its role then takes precedence.
+ */
 export class SceneBuilder {
   private readonly messages: MessageTracker
   private readonly machines: readonly PlaybackMachine[]
   /** The samples that no scene has shown yet, newest first. */
   private readonly registries: RegistrySample[]
+  private readonly roles: SceneHistory['roles']
   private readonly serviceTracker = new ServiceTracker()
   private readonly learners = new Learners()
   /** The state of each paused machine before the pause. */
@@ -110,7 +114,8 @@ export class SceneBuilder {
   /** The statuses to show before and after a lock or election is won, by etcdctl command ID. */
   private readonly lockStatuses = new Map<string, readonly [string, string]>()
 
-  constructor(machines: readonly PlaybackMachine[], registries: readonly RegistrySample[] = []) {
+  constructor(machines: readonly PlaybackMachine[], { registries, roles } = NO_SCENES) {
+    this.roles = roles
     this.messages = new MessageTracker(machines)
     this.machines = machines
     this.registries = registries.filter(({ seq }) => seq > 0).reverse()
@@ -165,11 +170,13 @@ export class SceneBuilder {
     const { unblockedStatus, ...unmarked } = current
     const wasBlocked = unblockedStatus !== undefined
     const plain = wasBlocked ? { ...unmarked, status: unblockedStatus } : current
-    const next = this.updateParticipant(
+    const sample = machine === record.machine ? this.roles[record.seq] : undefined
+    const told = this.updateParticipant(
       machine,
       kind === 'machine.paused' ? current : plain,
       record,
     )
+    const next = sample ? withRole(told, sample) : told
     const isBlocked = kind === 'backend.blocked' || (wasBlocked && kind !== 'backend.unblocked')
     const isMarked = isBlocked && next.term !== null
     return reuseIfEqual(
@@ -243,6 +250,30 @@ function runs(phase: ParticipantPhase, status: string = phase): Participant {
 
 function off(phase: ParticipantPhase, status: string = phase): Participant {
   return { state: 'off', phase, status, term: null }
+}
+
+/** The member's Raft has stopped, but its etcd runs on. */
+export const STOPPED = runs('stopped')
+
+/** Gives a participant the role and the term that the world has, whatever the events have said. */
+function withRole(actor: Participant, { role, term, isVoter }: RoleSample): Participant {
+  if (actor.phase === 'paused') return actor
+  switch (role) {
+    case 'proxy':
+    case 'standby':
+      return runs(role)
+    case 'leader':
+    case 'candidate':
+    case 'pre-candidate':
+      return { state: role === 'leader' ? role : 'candidate', phase: role, status: role, term }
+    case 'follower':
+    case 'snapshotting': {
+      const phase = actor.phase === 'learner' && !isVoter ? 'learner' : 'follower'
+      return { state: 'follower', phase, status: phase, term }
+    }
+    default:
+      return actor.term === null ? actor : STOPPED
+  }
 }
 
 function poweredOn({ isClient, isBare }: Partial<PlaybackMachine> = {}): Participant {

@@ -1,16 +1,18 @@
-// Records the contents of a discovery token for the playground, by reading the store of the discovery
-// service. The trace has neither the values of keys nor the effect of a lost or restored disk.
+// Records two things for the playground that cannot be derived from the trace: the role of each member,
+// which can change without an event of its own, and the contents of a discovery token.
 //
-// Like `RaftObserver`, it never modifies the world, and is attached only on request.
+// Like `RaftObserver`, it never modifies the world, and is attached only on request. It reads only the
+// hosts that have just had an event in the trace, so it is cheap enough for a run of any size.
 
 import { isSameJson } from '../base/json.ts'
 import type { SimTime } from '../base/time.ts'
 import type { TokenView } from '../etcd/discovery/service/token-view.ts'
-import type { MemberView } from '../sim/host/member-view.ts'
+import { type MemberView, NO_MEMBER } from '../sim/host/member-view.ts'
 import { wallClockAt } from '../sim/kernel/clock.ts'
 import type { Core, CoreObserver } from './core.ts'
 import { isDiscoveryHost } from './host-roles.ts'
 import { DISCOVERY } from './hosts.ts'
+import { membersOn } from './view.ts'
 
 /** One key in the discovery registry. */
 export interface RegistryRow {
@@ -33,13 +35,29 @@ export interface RegistrySample {
   readonly rows: Registry
 }
 
-export class RegistryObserver implements CoreObserver {
-  /** Every change so far, oldest first. */
-  readonly samples: RegistrySample[] = [{ seq: 0, rows: {} }]
+/** What the etcd on a machine is. */
+export interface RoleSample extends Pick<MemberView, 'role' | 'term'> {
+  /** True if its own member list has it as a voter. A joining member is not on its own list yet. */
+  readonly isVoter: boolean
+}
+
+export interface SceneHistory {
+  /** Every change of the scenario's discovery token, oldest first. Empty if it was not recorded. */
+  readonly registries: readonly RegistrySample[]
+  /** The role on the machine of an event, by `seq`. Only the last event that an input causes has one. */
+  readonly roles: Readonly<Record<number, RoleSample>>
+}
+
+export const NO_SCENES: SceneHistory = { registries: [], roles: {} }
+
+export class SceneObserver implements CoreObserver, SceneHistory {
+  readonly registries: RegistrySample[] = [{ seq: 0, rows: {} }]
+  readonly roles: Record<number, RoleSample> = {}
   private readonly core: Core
   private readonly findStorage: () => MemberView | undefined
   private readonly readToken: () => TokenView | undefined
-  private seq = 0
+  /** The first and the last event that each host has had since the last `afterEvent`. */
+  private readonly pending = new Map<number, readonly [number, number]>()
   /** The applied index of the store at the last reading. */
   private appliedIndex = 0
 
@@ -53,18 +71,32 @@ export class RegistryObserver implements CoreObserver {
     this.readToken = readToken
   }
 
+  onRecord(host: number, seq: number): void {
+    this.pending.set(host, [this.pending.get(host)?.[0] ?? seq, seq])
+  }
+
   afterEvent(): void {
-    // Every change of a store or a disk has an event in the trace.
-    if (this.core.seq === this.seq) return
-    const seq = this.seq + 1
-    this.seq = this.core.seq
-    const before = this.samples.at(-1)?.rows ?? {}
-    const rows = this.read(before)
-    if (rows !== before && !isSameJson(rows, before)) this.samples.push({ seq, rows })
+    if (this.pending.size === 0) return
+    for (const [host, [first, last]] of this.pending) {
+      const { name, config } = this.core.machine(host)
+      if (config !== null) this.roles[last] = this.readRole(host)
+      if (!isDiscoveryHost(name)) continue
+      const before = this.registries.at(-1)?.rows ?? {}
+      const rows = this.readRegistry(before)
+      if (rows !== before && !isSameJson(rows, before)) this.registries.push({ seq: first, rows })
+    }
+    this.pending.clear()
+  }
+
+  private readRole(host: number): RoleSample {
+    const { id, role, term, members, detailsOf, isLearner, isRaftStopped } =
+      membersOn(this.core, host).find((view) => view.role !== 'stopped') ?? NO_MEMBER
+    const isVoter = !isLearner && members.some((entry) => detailsOf?.(entry)?.id === id)
+    return { role: isRaftStopped ? 'stopped' : role, term, isVoter }
   }
 
   /** A service that is down, or still replays its log, keeps the registry that is on its disks. */
-  private read(before: Registry): Registry {
+  private readRegistry(before: Registry): Registry {
     const storage = this.findStorage()
     if (storage === undefined) {
       if (this.core.machines.some(({ name, disks }) => isDiscoveryHost(name) && disks.size > 0))
