@@ -99,8 +99,9 @@ export class SceneObserver implements CoreObserver, SceneHistory {
   private readRegistry(before: Registry): Registry {
     const storage = this.findStorage()
     if (storage === undefined) {
-      if (this.core.machines.some(({ name, disks }) => isDiscoveryHost(name) && disks.size > 0))
-        return before
+      const hosts = this.core.machines.filter(({ name }) => isDiscoveryHost(name))
+      const disks = hosts.flatMap((host) => [...host.disks.values()])
+      if (disks.some((disk) => disk.names().length > 0)) return before
       this.appliedIndex = 0
       return {}
     }

@@ -4,8 +4,9 @@
 // entry of `FACTS` then states one fact twice: as the page draws it, and as the world has it.
 //
 // These are the exceptions, and docs/reference/playground.md lists the same ones:
-// - A caption that rests between two events of one microsecond is not checked.
+// - A caption that rests between two events of one microsecond is checked after the last of them.
 // - Without the Raft view's recording, there are no clusters, members, quorum, logs, values or leases.
+//   A view-only trace has no world to compare with.
 // - Of the faults of the network, only partitions are drawn. The quorum takes the others into account.
 // - The registry is that of the scenario's own token. While its service is down or has no leader, it
 //   is the last one that the service had.
@@ -222,20 +223,21 @@ const FACTS = {
 
 export type FactName = keyof typeof FACTS
 
-/** Returns the frames at which a caption rests. */
-const listRests = ({ playback: { stops, frames } }: PlaygroundRun) => stops.flatMap(({ last }) => frames[last] ?? [])
+/** Returns the times at which a caption rests. */
+const listRests = ({ playback: { stops, frames } }: PlaygroundRun) => stops.flatMap(({ last }) => frames[last]?.t ?? [])
 
 /**
  * Tests the law on one run, and returns a sentence for each false statement of its pictures.
  *
- * @param frames Default: those at which a caption rests.
+ * @param times Default: those at which a caption rests.
  */
-export function findFalseStatements(spec: RunSpec, run = playSpec(spec), frames = listRests(run)): readonly string[] {
+export function findFalseStatements(spec: RunSpec, run = playSpec(spec), times = listRests(run)): readonly string[] {
   const simulation = Simulation.start(buildScenario(spec, LIBRARY))
   const names = run.machines.map(({ name }) => name)
-  const lastSeqs = new Map(run.playback.frames.map(({ t, seq }) => [t, seq]))
-  return frames.flatMap((frame) => {
-    if (frame.seq === 0 || frame.seq !== lastSeqs.get(frame.t)) return []
+  const lastFrames = new Map(run.playback.frames.map((frame) => [frame.t, frame]))
+  return [...new Set(times)].flatMap((t) => {
+    const frame = lastFrames.get(t)
+    if (frame === undefined) return []
     simulation.runUntil(frame.t)
     const members = simulation.members().filter(({ view }) => RAFT_ROLES.includes(view.role) && !view.isRaftStopped)
     return Object.entries<Fact>(FACTS).flatMap(([name, fact]) =>
