@@ -27,7 +27,13 @@ import { Connectivity } from './connectivity.ts'
 import { type Core, type CoreObserver, timerSerial } from './core.ts'
 import type { Machine } from './machines.ts'
 import type { Process } from './processes/processes.ts'
-import type { Blockage, LogItem, ObservedMember, ObservedMessage, RaftHistory } from './raft-history.ts'
+import type {
+  Blockage,
+  LogItem,
+  ObservedMember,
+  ObservedMessage,
+  RaftHistory,
+} from './raft-history.ts'
 
 /** The number of `LogItem`s that are kept from the end of each log. */
 const LOG_WINDOW = 24
@@ -218,7 +224,16 @@ export class RaftObserver implements CoreObserver {
     if (text === seen?.status && log === previous?.log && timer === previous.timer) return
     this.seen.set(name, { process: process.id, status: text })
     const overwritten = findOverwritten(view, previous)
-    this.record(name, { ...status, isRunning: true, timer, log, overwritten, leases, leaseCount, values })
+    this.record(name, {
+      ...status,
+      isRunning: true,
+      timer,
+      log,
+      overwritten,
+      leases,
+      leaseCount,
+      values,
+    })
   }
 
   private record(machine: string, state: Omit<ObservedMember, 't' | 'seq'>): void {

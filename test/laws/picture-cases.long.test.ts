@@ -15,12 +15,17 @@ function check(scenario: string) {
   const spec = specOf({ edits: { scenario } })
   const run = playSpec(spec)
   const last = run.playback.frames.at(-1) as Frame
-  expect([...findFalseStatements(spec, run), ...findFalseStatements(spec, run, [last.t])]).toEqual([])
+  expect([...findFalseStatements(spec, run), ...findFalseStatements(spec, run, [last.t])]).toEqual(
+    [],
+  )
   return { spec, run, last, states: membersAt(run.playback.raft, last) }
 }
 
 const walk = async (scenario: string) =>
-  (await etcdsim('walk', writeTempFile('case.yaml', scenario), '--no-pause')).out.replace(/\s+/g, ' ')
+  (await etcdsim('walk', writeTempFile('case.yaml', scenario), '--no-pause')).out.replace(
+    /\s+/g,
+    ' ',
+  )
 
 describe('the registry', () => {
   test('of v3 discovery has an address that the service has stored, but not confirmed', () => {
@@ -61,15 +66,18 @@ test.each([
   ['3.6', '{ machine: m3, file: wal }', false],
   ['0.4', 'm3', false],
   ['0.4', 'm2', true],
-])('on %s, after the wipe of %s, it is %s that the stopped m3 has a log', (version, wipe, hasLog) => {
-  const { states } = check(`etcd-version: "${version}"
+])(
+  'on %s, after the wipe of %s, it is %s that the stopped m3 has a log',
+  (version, wipe, hasLog) => {
+    const { states } = check(`etcd-version: "${version}"
 cluster: 3
 steps: [{ at: 8s, wipe: ${wipe} }, { at: 9s, stop: m3 }]
 allow-etcd-failure: true
 duration: 20s`)
 
-  expect(states.get('m3')?.log.length !== 0).toBe(hasLog)
-})
+    expect(states.get('m3')?.log.length !== 0).toBe(hasLog)
+  },
+)
 
 test.each([
   'hold: { from: m1, to: m2 }',
@@ -153,20 +161,33 @@ duration: 16s`
 
 describe('the law rejects a picture with a false', () => {
   type Forgery = (run: PlaygroundRun, frame: Frame) => void
-  const inFrame = (change: (frame: Frame) => Partial<Frame>): Forgery => (_, frame) => Object.assign(frame, change(frame))
-  const inActor = (change: object) => inFrame(({ actors }) => ({ actors: { ...actors, m1: Object.assign({}, actors.m1, change) } }))
-  const inStates = (change: Partial<ObservedMember>): Forgery => ({ playback }, frame) => {
-    for (const state of membersAt(playback.raft, frame).values()) Object.assign(state, change)
-  }
-  const inRaft = (change: object): Forgery => ({ playback }) => Object.assign(playback.raft ?? {}, change)
+  const inFrame =
+    (change: (frame: Frame) => Partial<Frame>): Forgery =>
+    (_, frame) =>
+      Object.assign(frame, change(frame))
+  const inActor = (change: object) =>
+    inFrame(({ actors }) => ({ actors: { ...actors, m1: Object.assign({}, actors.m1, change) } }))
+  const inStates =
+    (change: Partial<ObservedMember>): Forgery =>
+    ({ playback }, frame) => {
+      for (const state of membersAt(playback.raft, frame).values()) Object.assign(state, change)
+    }
+  const inRaft =
+    (change: object): Forgery =>
+    ({ playback }) =>
+      Object.assign(playback.raft ?? {}, change)
   const forgeries: Record<FactName, Forgery> = {
     power: inActor({ phase: 'powered-off' }),
     role: inActor({ phase: 'candidate' }),
     term: inActor({ term: 99 }),
-    links: inFrame(() => ({ partitions: [{ id: undefined, groups: [['m1'], ['m2']], isOneWay: true }] })),
+    links: inFrame(() => ({
+      partitions: [{ id: undefined, groups: [['m1'], ['m2']], isOneWay: true }],
+    })),
     registry: inFrame(() => ({ registry: {} })),
     logs: ({ playback: { raft } }) => Object.assign(raft?.members ?? {}, { m9: raft?.members.m1 }),
-    cluster: inRaft({ clusterChanges: ['m1', 'm2'].map((machine) => ({ seq: 0, machine, clusterId: machine })) }),
+    cluster: inRaft({
+      clusterChanges: ['m1', 'm2'].map((machine) => ({ seq: 0, machine, clusterId: machine })),
+    }),
     members: inStates({ voters: ['m1'] }),
     quorum: inStates({ isRunning: false }),
     values: inStates({ values: {} }),
@@ -179,6 +200,8 @@ describe('the law rejects a picture with a false', () => {
     const frame = run.playback.frames.findLast(({ t }) => t < 11_000_000) as Frame
     forge(run, frame)
 
-    expect(findFalseStatements(spec, run, [frame.t]).map((one) => one.split(':')[0])).toContain(name)
+    expect(findFalseStatements(spec, run, [frame.t]).map((one) => one.split(':')[0])).toContain(
+      name,
+    )
   })
 })

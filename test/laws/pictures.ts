@@ -13,14 +13,18 @@
 // - A member list is the committed one, and so is the role of a learner. A member that lags behind may
 //   not know of them yet.
 
-import { findPartitionBetween } from '../../src/analysis/render/playback/partitions.ts'
 import type { Frame } from '../../src/analysis/render/playback/frames.ts'
+import { findPartitionBetween } from '../../src/analysis/render/playback/partitions.ts'
 import { hasLog } from '../../src/analysis/render/playback/raft-logs.ts'
 import { membersAt } from '../../src/analysis/render/playback/raft-state.ts'
 import { Random } from '../../src/base/random.ts'
 import { encodeUtf8 } from '../../src/base/text/utf8.ts'
 import { seconds } from '../../src/base/time.ts'
-import { appendStep, SERVICE_LOSES_DATA, type UntimedStep } from '../../src/frontends/playground/added-step.ts'
+import {
+  appendStep,
+  SERVICE_LOSES_DATA,
+  type UntimedStep,
+} from '../../src/frontends/playground/added-step.ts'
 import { buildScenario } from '../../src/frontends/playground/build-scenario.ts'
 import type { PlaygroundRun } from '../../src/frontends/playground/play.ts'
 import { clustersAt, describeQuorum, violationsAt } from '../../src/frontends/playground/quorum.ts'
@@ -47,12 +51,15 @@ type Fact = (moment: Moment) => readonly Statement[]
 const RAFT_ROLES = ['follower', 'leader', 'candidate', 'pre-candidate', 'snapshotting']
 
 const isPaused = ({ simulation }: Moment, name: string) => simulation.world.machine(name)?.paused
-const listActive = (moment: Moment) => moment.members.filter(({ machine }) => !isPaused(moment, machine))
+const listActive = (moment: Moment) =>
+  moment.members.filter(({ machine }) => !isPaused(moment, machine))
 
 /** Whether a machine has a Raft log, in memory or on its disk. */
 const hasData = ({ members, simulation }: Moment, name: string) =>
   members.some(({ machine }) => machine === name) ||
-  simulation.world.files().some(({ machine, path }) => machine === name && /\/(log|wal(\/.*)?)$/.test(path))
+  simulation.world
+    .files()
+    .some(({ machine, path }) => machine === name && /\/(log|wal(\/.*)?)$/.test(path))
 
 function roleOf({ members, simulation }: Moment, name: string): string {
   const { role, isLearner } = members.find(({ machine }) => machine === name)?.view ?? {}
@@ -90,34 +97,51 @@ const FACTS = {
         const { members, voters } = moment.simulation.world.membership.current
         const role = roleOf(moment, name)
         // A member's own list may not have its addition or its promotion yet.
-        const committed = voters.includes(name) ? 'follower' : members.includes(name) ? 'learner' : phase
-        const isLagging = ['follower', 'learner'].includes(role) && ['follower', 'learner'].includes(phase) && phase === committed
+        const committed = voters.includes(name)
+          ? 'follower'
+          : members.includes(name)
+            ? 'learner'
+            : phase
+        const isLagging =
+          ['follower', 'learner'].includes(role) &&
+          ['follower', 'learner'].includes(phase) &&
+          phase === committed
         return [name, hasRole ? phase : 'none', isLagging ? phase : role]
       }),
 
   term: (moment) =>
-    listActive(moment).map(({ machine, view }) => [machine, moment.frame.actors[machine]?.term ?? view.term, view.term]),
+    listActive(moment).map(({ machine, view }) => [
+      machine,
+      moment.frame.actors[machine]?.term ?? view.term,
+      view.term,
+    ]),
 
   links: ({ frame, names, simulation: { world } }) => {
     const numberOf = (name: string) => world.network.hosts.findIndex((host) => host.name === name)
     return names.flatMap((from) =>
-      names.map((to): Statement => [
-        `from ${from} to ${to} is cut`,
-        findPartitionBetween(frame.partitions, from, to) !== undefined,
-        world.network.links[numberOf(from)]?.[numberOf(to)]?.cut === true,
-      ]),
+      names.map(
+        (to): Statement => [
+          `from ${from} to ${to} is cut`,
+          findPartitionBetween(frame.partitions, from, to) !== undefined,
+          world.network.links[numberOf(from)]?.[numberOf(to)]?.cut === true,
+        ],
+      ),
     )
   },
 
   registry: ({ run, frame, simulation }) => {
     if (run.service === null) return []
     const { world } = simulation
-    const isOff = world.serviceOutages().some(({ host, state }) => host === 'discovery' && state === 'powered off')
+    const isOff = world
+      .serviceOutages()
+      .some(({ host, state }) => host === 'discovery' && state === 'powered off')
     const power: Statement = ['has no power', frame.service === 'off', isOff]
     const token = simulation.registry()
     if (token === undefined || world.discoveryStorage()?.leader === '') return [power]
     const { _state: state, ...rows } = frame.registry
-    const urls = Object.values(rows).flatMap(({ value, isExpired }) => (isExpired ? [] : value.replace(/^[^=]*=|,.*/g, '')))
+    const urls = Object.values(rows).flatMap(({ value, isExpired }) =>
+      isExpired ? [] : value.replace(/^[^=]*=|,.*/g, ''),
+    )
     return [
       power,
       ['_state', state !== undefined, token.hasState],
@@ -134,7 +158,8 @@ const FACTS = {
   cluster: ifRecorded((moment) => {
     const { run, frame, names } = moment
     const clusters = clustersAt(run.playback, frame)
-    const areTogether = (a: string, b: string) => clusters.some(({ withLog }) => withLog.includes(a) && withLog.includes(b))
+    const areTogether = (a: string, b: string) =>
+      clusters.some(({ withLog }) => withLog.includes(a) && withLog.includes(b))
     const active = listActive(moment)
     const pairs = active.flatMap((a) =>
       active.flatMap((b): Statement[] => {
@@ -142,13 +167,18 @@ const FACTS = {
         const drawn = areTogether(a.machine, b.machine)
         if (a.view.id && b.view.id) return [[subject, drawn, a.view.clusterId === b.view.clusterId]]
         // The messages of etcd 0.4 have no cluster ID, so a member is in the cluster of its leader.
-        const follows = b.view.role === 'leader' && a.view.leader === b.view.name && a.view.term === b.view.term
+        const follows =
+          b.view.role === 'leader' && a.view.leader === b.view.name && a.view.term === b.view.term
         const isListed = b.view.members.some(({ name }) => name === a.view.name)
         return follows && isListed && a.view.commitIndex > 0 ? [[subject, drawn, true]] : []
       }),
     )
-    const isSplit = violationsAt(run.playback, frame).some(({ invariant, t }) => invariant === 'one-cluster-per-token' && t + seconds(0.1) < frame.t)
-    const living = clusters.filter(({ withLog }) => names.some((name) => withLog.includes(name) && hasData(moment, name)))
+    const isSplit = violationsAt(run.playback, frame).some(
+      ({ invariant, t }) => invariant === 'one-cluster-per-token' && t + seconds(0.1) < frame.t,
+    )
+    const living = clusters.filter(({ withLog }) =>
+      names.some((name) => withLog.includes(name) && hasData(moment, name)),
+    )
     return isSplit ? [...pairs, ['banner of a split brain', true, living.length > 1]] : pairs
   }),
 
@@ -162,15 +192,29 @@ const FACTS = {
         const { commitIndex = 0, term = 0 } = states.get(name) ?? {}
         return commitIndex > view.appliedIndex || term > view.term
       }
-      if (view.role !== 'leader' || view.members.length === 0 || !cluster || cluster.withLog.some(isAhead)) return []
+      if (
+        view.role !== 'leader' ||
+        view.members.length === 0 ||
+        !cluster ||
+        cluster.withLog.some(isAhead)
+      )
+        return []
       const elsewhere = clusters.flatMap((other) => (other === cluster ? [] : other.withLog))
       const listed = view.members.map((entry) => membership.machineOf(entry))
       const voters = raftVoters(view, membership)
       const { voters: own = [] } = states.get(machine) ?? {}
       return [
-        [`of ${machine}`, cluster.members, moment.names.filter((name) => listed.includes(name) && !elsewhere.includes(name))],
+        [
+          `of ${machine}`,
+          cluster.members,
+          moment.names.filter((name) => listed.includes(name) && !elsewhere.includes(name)),
+        ],
         [`number of voters of ${machine}`, cluster.voterCount, voters.count],
-        [`voters in the Raft view of ${machine}`, moment.names.filter((name) => own.includes(name)), moment.names.filter((name) => voters.listMachines().includes(name))],
+        [
+          `voters in the Raft view of ${machine}`,
+          moment.names.filter((name) => own.includes(name)),
+          moment.names.filter((name) => voters.listMachines().includes(name)),
+        ],
       ]
     })
   }),
@@ -185,21 +229,32 @@ const FACTS = {
       if (drawn === undefined) return []
       const side = active.filter(({ machine }) => drawn.voters.includes(machine))
       if (side.some(({ view }) => view.members.length === 0)) return []
-      const heardBy = ({ machine }: RunningMember) => active.filter((other) => connectivity.canHear(machine, other.machine))
+      const heardBy = ({ machine }: RunningMember) =>
+        active.filter((other) => connectivity.canHear(machine, other.machine))
       // While a change of members spreads, the voters of the cluster and of a member's Raft differ.
-      const byCluster = side.some((one) => formMajority(heardBy(one), clusterVoters(membership.current)))
-      const byRaft = side.some((one) => formMajority(heardBy(one), raftVoters(one.view, membership)))
+      const byCluster = side.some((one) =>
+        formMajority(heardBy(one), clusterVoters(membership.current)),
+      )
+      const byRaft = side.some((one) =>
+        formMajority(heardBy(one), raftVoters(one.view, membership)),
+      )
       return byCluster === byRaft ? [[`of ${drawn.voters}`, drawn.hasQuorum, byRaft]] : []
     })
   }),
 
   values: ifRecorded((moment) => {
     const parts = moment.run.playback.stops.flatMap(({ show }) => show ?? [])
-    const keys = new Set(parts.flatMap((part) => (typeof part === 'object' && 'value' in part ? part.value : [])))
+    const keys = new Set(
+      parts.flatMap((part) => (typeof part === 'object' && 'value' in part ? part.value : [])),
+    )
     return listObserved(moment).flatMap(({ machine, view, drawn }) =>
       [...keys].map((key): Statement => {
         const [value, bytes] = [drawn?.values[key], encodeUtf8(key)]
-        return [`${key} on ${machine}`, value && encodeUtf8(value), view.getV3?.(bytes) ?? view.getV2(bytes)]
+        return [
+          `${key} on ${machine}`,
+          value && encodeUtf8(value),
+          view.getV3?.(bytes) ?? view.getV2(bytes),
+        ]
       }),
     )
   }),
@@ -207,13 +262,21 @@ const FACTS = {
   leases: ifRecorded((moment) =>
     listObserved(moment).flatMap(({ machine, view, drawn }): Statement[] => {
       if (drawn === undefined || drawn.leaseCount > drawn.leases.length) return []
-      const running = view.ttls?.().filter(({ kind, deadlineUs }) => kind === 'lease' && Number.isFinite(deadlineUs))
+      const running = view
+        .ttls?.()
+        .filter(({ kind, deadlineUs }) => kind === 'lease' && Number.isFinite(deadlineUs))
       const leased = view.storedState?.().keys.filter(({ isLeased }) => isLeased) ?? []
       return [
-        [`that count down on ${machine}`, drawn.leases.filter(({ expiresAt }) => expiresAt !== null).length, running?.length ?? 0],
+        [
+          `that count down on ${machine}`,
+          drawn.leases.filter(({ expiresAt }) => expiresAt !== null).length,
+          running?.length ?? 0,
+        ],
         [
           `of the keys on ${machine}`,
-          drawn.leases.flatMap(({ id, keys }) => keys.map((key) => `${encodeUtf8(key)} ${id}`)).sort(),
+          drawn.leases
+            .flatMap(({ id, keys }) => keys.map((key) => `${encodeUtf8(key)} ${id}`))
+            .sort(),
           leased.map(({ key }) => `${key} ${view.leaseOf?.(key)}`).sort(),
         ],
       ]
@@ -224,14 +287,19 @@ const FACTS = {
 export type FactName = keyof typeof FACTS
 
 /** Returns the times at which a caption rests. */
-const listRests = ({ playback: { stops, frames } }: PlaygroundRun) => stops.flatMap(({ last }) => frames[last]?.t ?? [])
+const listRests = ({ playback: { stops, frames } }: PlaygroundRun) =>
+  stops.flatMap(({ last }) => frames[last]?.t ?? [])
 
 /**
  * Tests the law on one run, and returns a sentence for each false statement of its pictures.
  *
  * @param times Default: those at which a caption rests.
  */
-export function findFalseStatements(spec: RunSpec, run = playSpec(spec), times = listRests(run)): readonly string[] {
+export function findFalseStatements(
+  spec: RunSpec,
+  run = playSpec(spec),
+  times = listRests(run),
+): readonly string[] {
   const simulation = Simulation.start(buildScenario(spec, LIBRARY))
   const names = run.machines.map(({ name }) => name)
   const lastFrames = new Map(run.playback.frames.map((frame) => [frame.t, frame]))
@@ -239,11 +307,15 @@ export function findFalseStatements(spec: RunSpec, run = playSpec(spec), times =
     const frame = lastFrames.get(t)
     if (frame === undefined) return []
     simulation.runUntil(frame.t)
-    const members = simulation.members().filter(({ view }) => RAFT_ROLES.includes(view.role) && !view.isRaftStopped)
+    const members = simulation
+      .members()
+      .filter(({ view }) => RAFT_ROLES.includes(view.role) && !view.isRaftStopped)
     return Object.entries<Fact>(FACTS).flatMap(([name, fact]) =>
       fact({ run, frame, simulation, names, members }).flatMap(([subject, ...both]) => {
         const [drawn, actual] = both.map((one) => JSON.stringify(one))
-        return drawn === actual ? [] : `${name}: ${subject} at ${frame.t / seconds(1)}s is drawn as ${drawn}, but is ${actual}`
+        return drawn === actual
+          ? []
+          : `${name}: ${subject} at ${frame.t / seconds(1)}s is drawn as ${drawn}, but is ${actual}`
       }),
     )
   })
@@ -251,13 +323,23 @@ export function findFalseStatements(spec: RunSpec, run = playSpec(spec), times =
 
 /** Plays a run as the page does, which compares a changed lesson with its original. */
 export const playSpec = (spec: RunSpec): PlaygroundRun =>
-  playValid(spec, spec.steps.length > 0 && spec.scenarioName in LIBRARY.scenarios ? { ...spec, steps: [] } : undefined)
+  playValid(
+    spec,
+    spec.steps.length > 0 && spec.scenarioName in LIBRARY.scenarios
+      ? { ...spec, steps: [] }
+      : undefined,
+  )
 
 /** Returns a lesson, and the lesson with each of its what-ifs. */
 export function listLessonRuns(scenarioName: string): readonly RunSpec[] {
   const spec = specOf({ scenarioName })
-  const whatIfs = buildScenario(spec, LIBRARY).narration.steps.flatMap(({ whatIfs = [] }) => whatIfs)
-  return [spec, ...whatIfs.map((whatIf) => ({ ...spec, steps: [whatIf.do as RunSpec['steps'][number]] }))]
+  const whatIfs = buildScenario(spec, LIBRARY).narration.steps.flatMap(
+    ({ whatIfs = [] }) => whatIfs,
+  )
+  return [
+    spec,
+    ...whatIfs.map((whatIf) => ({ ...spec, steps: [whatIf.do as RunSpec['steps'][number]] })),
+  ]
 }
 
 const VERSIONS = ['0.4', '3.6', '0.4', '3.4', '3.5', '3.7']
@@ -266,7 +348,13 @@ const VERSIONS = ['0.4', '3.6', '0.4', '3.4', '3.5', '3.7']
 export const generateRun = (seed: number): RunSpec =>
   specOf({ scenarioName: `fuzz:${VERSIONS[seed % VERSIONS.length]}`, seed: String(seed) })
 
-const SANDBOXES = ['sandbox', 'sandbox:3.6:3', 'sandbox:3.6:5', 'sandbox:3.6:3:discovery', 'sandbox:3.4:3:discovery']
+const SANDBOXES = [
+  'sandbox',
+  'sandbox:3.6:3',
+  'sandbox:3.6:5',
+  'sandbox:3.6:3:discovery',
+  'sandbox:3.4:3:discovery',
+]
 
 /** Returns a sandbox in which a user has taken a few actions. */
 export function generateSession(seed: number): RunSpec {

@@ -48,10 +48,15 @@ import {
 import { findLeaseChanges } from '../lease-changes.ts'
 import { findRemovals, isImpliedByStep, type Removals } from '../removals.ts'
 import { type Campaign, describeFailedCampaign, recordRefusal, recordRequest } from './campaigns.ts'
-import { type ClusterHistory, findClusterEvents, findExpiries, readClusterHistory } from './cluster-events.ts'
+import {
+  type ClusterHistory,
+  findClusterEvents,
+  findExpiries,
+  readClusterHistory,
+} from './cluster-events.ts'
 import { describeOneWay } from './one-way.ts'
-import { areApart, type ClusterChange, findClusterChanges } from './raft-logs.ts'
 import { findPartialHeals } from './partitions.ts'
+import { areApart, type ClusterChange, findClusterChanges } from './raft-logs.ts'
 
 /** An event that changes the course of a run, with a one-sentence description. */
 export interface KeyEvent {

@@ -53,13 +53,16 @@ export const findPartitionBetween = (
   partitions.find(({ groups, isOneWay }) => {
     const has = (group: readonly string[], host: string) =>
       group.includes(host) || group.includes('*')
-    return from !== to && groups.some(
-      (senders, position) =>
-        has(senders, from) &&
-        groups.some(
-          (receivers, other) =>
-            (isOneWay ? other > position : other !== position) && has(receivers, to),
-        ),
+    return (
+      from !== to &&
+      groups.some(
+        (senders, position) =>
+          has(senders, from) &&
+          groups.some(
+            (receivers, other) =>
+              (isOneWay ? other > position : other !== position) && has(receivers, to),
+          ),
+      )
     )
   })
 

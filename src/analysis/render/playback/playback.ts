@@ -143,7 +143,10 @@ export function createPlayback(source: PlaybackSource): Playback {
     ...captions.flatMap(({ seq, endSeq }) => [seq, endSeq ?? seq]),
     ...[...captions.flatMap(({ clauses }) => clauses), ...violations].map(({ seq }) => seq),
   ])
-  const traced = buildFrames(all, machines, history, boundaries, [...(source.checkTimes ?? []), ...pauses])
+  const traced = buildFrames(all, machines, history, boundaries, [
+    ...(source.checkTimes ?? []),
+    ...pauses,
+  ])
   const hasMember = Object.keys(source.raft?.members ?? {}).length > 0
   const raft = hasMember || captions.some(({ show }) => show) ? source.raft : undefined
   const { stops, frames } = createSteps({
@@ -200,7 +203,11 @@ export function createPlayback(source: PlaybackSource): Playback {
  * Returns a key event for each member whose Raft stops. That shows only in frames, and the playback's
  * frames are built from the key events, so this function builds preliminary ones.
  */
-function findStops(events: readonly TraceRecord[], { machines, raft }: PlaybackSource, history: ClusterHistory) {
+function findStops(
+  events: readonly TraceRecord[],
+  { machines, raft }: PlaybackSource,
+  history: ClusterHistory,
+) {
   const states = Object.values(raft?.members ?? {}).flat()
   if (raft === undefined || states.every(({ isRunning }) => isRunning)) return []
   const frames = addRaftFrames(buildFrames(events, machines, history, new Set()), raft, events)
@@ -233,7 +240,9 @@ function collectBootTimes(
   events: readonly TraceRecord[],
   machines: readonly PlaybackMachine[],
 ): Playback['boots'] {
-  const boots = new Map<string, SimTime[]>(machines.map(({ name, isBare }) => [name, isBare ? [0] : []]))
+  const boots = new Map<string, SimTime[]>(
+    machines.map(({ name, isBare }) => [name, isBare ? [0] : []]),
+  )
   for (const { t, machine, event } of events)
     if (event.kind === 'machine.powered-on') boots.get(machine ?? '')?.push(t)
   return Object.fromEntries(boots)

@@ -3,7 +3,13 @@ import { readCommand } from '../../../etcd/etcdctl/command-line.ts'
 import type { EtcdctlEvent } from '../../../etcd/etcdctl/event.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
-import { NO_SCENES, type Registry, type RegistrySample, type RoleSample, type SceneHistory } from '../../../world/scene-observer.ts'
+import {
+  NO_SCENES,
+  type Registry,
+  type RegistrySample,
+  type RoleSample,
+  type SceneHistory,
+} from '../../../world/scene-observer.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { Learners } from '../../health/learners.ts'
 import { formatDiscoveryFailure } from '../format-event.ts'

@@ -16,7 +16,6 @@ import {
   keyRequestOf,
   type RequestOutcome,
 } from '../../requests/outcome.ts'
-import { findPartialHeals } from '../playback/partitions.ts'
 import { formatAction, formatHealedFault, isShownAsNote } from '../format-action.ts'
 import {
   describeEtcdctlCall,
@@ -47,6 +46,7 @@ import type { BoundStep } from '../narration.ts'
 import { hasPart, type PicturePart } from '../picture-parts.ts'
 import { OPERATION_MARKS } from '../playback/client-operations.ts'
 import { mergeOneWay, type OneWay } from '../playback/one-way.ts'
+import { findPartialHeals } from '../playback/partitions.ts'
 import { findRemovals, isImpliedByStep, type Removals } from '../removals.ts'
 import { collapseRepeatedAttempts } from '../repeated-attempts.ts'
 import { V3DiscoveryMessages } from '../v3-discovery-messages.ts'
