@@ -15,7 +15,7 @@
 
 import type { Frame } from '../../src/analysis/render/playback/frames.ts'
 import { findPartitionBetween } from '../../src/analysis/render/playback/partitions.ts'
-import { hasLog } from '../../src/analysis/render/playback/raft-logs.ts'
+import { entryAt, hasLog } from '../../src/analysis/render/playback/raft-logs.ts'
 import { membersAt } from '../../src/analysis/render/playback/raft-state.ts'
 import { Random } from '../../src/base/random.ts'
 import { encodeUtf8 } from '../../src/base/text/utf8.ts'
@@ -199,6 +199,8 @@ const FACTS = {
         cluster.withLog.some(isAhead)
       )
         return []
+      // A new leader may still have to apply changes that were committed before its term.
+      if (entryAt(states.get(machine), view.appliedIndex)?.term !== view.term) return []
       const elsewhere = clusters.flatMap((other) => (other === cluster ? [] : other.withLog))
       const listed = view.members.map((entry) => membership.machineOf(entry))
       const voters = raftVoters(view, membership)
