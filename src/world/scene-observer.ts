@@ -7,11 +7,13 @@
 import { isSameJson } from '../base/json.ts'
 import type { SimTime } from '../base/time.ts'
 import type { TokenView } from '../etcd/discovery/service/token-view.ts'
+import type { DomainEvent } from '../sim/host/event.ts'
 import { type MemberView, NO_MEMBER } from '../sim/host/member-view.ts'
 import { wallClockAt } from '../sim/kernel/clock.ts'
 import type { Core, CoreObserver } from './core.ts'
 import { isDiscoveryHost } from './host-roles.ts'
 import { DISCOVERY } from './hosts.ts'
+import type { TraceRecord } from './trace-record.ts'
 import { membersOn } from './view.ts'
 
 /** One key in the discovery registry. */
@@ -44,11 +46,20 @@ export interface RoleSample extends Pick<MemberView, 'role' | 'term'> {
 export interface SceneHistory {
   /** Every change of the scenario's discovery token, oldest first. Empty if it was not recorded. */
   readonly registries: readonly RegistrySample[]
-  /** The role on the machine of an event, by `seq`. Only the last event that an input causes has one. */
+  /** The role on the machine of an event, by `seq`. Of the events of one input, at most one has it. */
   readonly roles: Readonly<Record<number, RoleSample>>
 }
 
 export const NO_SCENES: SceneHistory = { registries: [], roles: {} }
+
+/** The frequent events with which a member serves a request. A change of its role has others too. */
+const REQUEST_KINDS: ReadonlySet<string> = new Set<TraceRecord['event']['kind']>([
+  'http.responded',
+  'kv.changed',
+  'raft.appended',
+  'raft.applied',
+  'store.changed',
+])
 
 export class SceneObserver implements CoreObserver, SceneHistory {
   readonly registries: RegistrySample[] = [{ seq: 0, rows: {} }]
@@ -71,7 +82,8 @@ export class SceneObserver implements CoreObserver, SceneHistory {
     this.readToken = readToken
   }
 
-  onRecord(host: number, seq: number): void {
+  onRecord(host: number, { seq, machine, event }: TraceRecord<DomainEvent>): void {
+    if (REQUEST_KINDS.has(event.kind) && !isDiscoveryHost(machine)) return
     this.pending.set(host, [this.pending.get(host)?.[0] ?? seq, seq])
   }
 

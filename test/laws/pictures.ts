@@ -137,7 +137,8 @@ const FACTS = {
       .some(({ host, state }) => host === 'discovery' && state === 'powered off')
     const power: Statement = ['has no power', frame.service === 'off', isOff]
     const token = simulation.registry()
-    if (token === undefined || world.discoveryStorage()?.leader === '') return [power]
+    const hasLeader = world.serviceMembers().some(({ view }) => view.role === 'leader')
+    if (token === undefined || !hasLeader) return [power]
     const { _state: state, ...rows } = frame.registry
     const urls = Object.values(rows).flatMap(({ value, isExpired }) =>
       isExpired ? [] : value.replace(/^[^=]*=|,.*/g, ''),
