@@ -74,12 +74,17 @@ narration:
   - step: 4
     text: A resumes in the middle of its work. By the time it learns that it has lost the lock, its write is in flight. B's update is overwritten.
     when: { kind: machine.resumed, machine: A }
+    show: [requests, { value: /report }]
+    clauses:
+      - { text: B's update is overwritten, when: { kind: etcdctl.exited, id: a-writes } }
   - step: 5
     text: The sequence repeats, but now each write is a transaction that checks that the writer's lock key still exists. This is called fencing.
     when: { kind: action.applied, action.id: a2 }
+    show: [requests, ttls]
   - step: 6
     text: A's late write is rejected, and B's update is preserved.
     when: { kind: machine.resumed, machine: A }
+    show: [requests]
     clauses:
       - { text: is rejected, when: { kind: etcdctl.exited, id: a-is-late } }
 takeaway: A lock alone does not guarantee mutual exclusion. Check lock ownership in the same transaction as the write.

@@ -65,8 +65,10 @@ narration:
   - step: 4
     text: A stops, slightly too late.
     when: { kind: etcdctl.exited, id: a-leads }
+    show: [requests, ttls]
   - step: 5
     text: When the partition heals, A requests the lock again and waits behind B.
     when: { kind: action.applied, action.kind: heal }
+    show: [requests, ttls]
 takeaway: Stop working before your lease can expire. Do not wait for a notification.
 duration: 35s

@@ -29,16 +29,20 @@ narration:
     text: The token has a size of 3. m1 registers, and waits for two more machines.
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
+    show: [registry]
   - step: 2
     text: A backup of the discovery service is taken now, so it has only m1's registration.
     when: { kind: action.applied, action.kind: backup-disk }
+    show: [registry]
   - step: 3
     text: m2 and m3 register, and the three machines bootstrap a cluster.
     when: { kind: machine.powered-on, machine: m2 }
     collapse: true
+    show: [registry, clusters]
   - step: 4
     text: The service is stopped and restored from the backup. The token has two free places again.
     when: { kind: action.applied, action.kind: stop }
+    show: [registry, clusters]
   - step: 5
     text: m4 and m5 would have found the cluster full. Now they take the free places, and bootstrap a cluster of m1, m4 and m5.
     when: { kind: machine.powered-on, machine: m4 }
@@ -47,5 +51,6 @@ narration:
   - step: 6
     text: m1 stays in the first cluster. But two of three members are a quorum, so both clusters accept a write to the same key.
     when: { kind: action.applied, action.id: old }
+    show: [clusters, requests]
 takeaway: A restored discovery service forgets the later registrations. A token that was not yet full in the backup can bootstrap a second cluster.
 duration: 40s

@@ -31,12 +31,15 @@ narration:
     text: $head is the leader. A client writes alice through the follower $cut, which forwards the write to the leader.
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
+    show: [requests]
   - step: 2
     text: The link between $head and $cut fails for good. Both still reach the third member, so this is a partial partition.
     when: { kind: action.applied, action.kind: partition }
+    show: []
   - step: 3
     text: $cut misses the heartbeats, and asks whether it could win an election (a pre-vote). The third member still hears the leader, so it ignores the question, however often $cut repeats it.
     when: { kind: raft.became-pre-candidate, machine: cut }
+    show: [votes]
   - step: 4
     text: $head and the third member are a majority (a quorum), so $head stays the leader and commits carol. Followers do not pass entries on, so $cut never receives it.
     when: { kind: action.applied, action.id: carol }
@@ -46,12 +49,14 @@ narration:
   - step: 5
     text: Clients can still reach $cut, but it needs a leader for a linearizable read and for a write. The read times out, and so does the write.
     when: { kind: action.applied, action.id: read }
+    show: [requests]
     clauses:
       - { text: The read times out, when: { kind: etcdctl.exited, id: read, code: 1 } }
       - { text: so does the write, when: { kind: etcdctl.exited, id: bob, code: 1 } }
   - step: 6
     text: A serializable read needs no leader, and returns the stale value alice. The third member could lead both of the others, but nothing makes it campaign.
     when: { kind: action.applied, action.id: local }
+    show: [requests]
     clauses:
       - { text: returns the stale value alice, when: { kind: etcdctl.exited, id: local, code: 0 } }
 takeaway: A majority keeps the cluster available, but not each member. Check the health of every endpoint, and let clients try another one.

@@ -35,9 +35,11 @@ narration:
     text: $head is the leader. The key /job is attached to a lease with a TTL of ten seconds.
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
+    show: [requests, ttls]
   - step: 2
     text: Two of the three members lose power, so the majority (the quorum) is lost.
     when: { kind: action.applied, action.kind: crash }
+    show: []
   - step: 3
     text: $head appends a write to its log, but cannot commit it. $head steps down, and the client times out.
     when: { kind: action.applied, action.id: write }
@@ -49,11 +51,13 @@ narration:
   - step: 4
     text: A default read needs a quorum too. A serializable read uses $head's own copy, and finds /job six seconds past its TTL. Expiry is also a write.
     when: { kind: action.applied, action.id: read }
+    show: [requests, ttls]
     clauses:
       - { text: finds /job, when: { kind: etcdctl.exited, id: overdue, code: 0 } }
   - step: 5
     text: $other comes back, which restores the quorum. $head has the longer log, so only $head can win the election.
     when: { kind: machine.powered-on, machine: other, boot: 2 }
+    show: [logs, votes]
   - step: 6
     text: $head replicates its uncommitted entry, because $other accepts no later entry without it. The write that timed out is committed after all.
     when: { kind: raft.became-leader, machine: head }
@@ -64,6 +68,7 @@ narration:
   - step: 7
     text: A read returns bob. A newly elected leader restarts every TTL, so /job is deleted only now.
     when: { kind: action.applied, action.id: committed }
+    show: [requests, ttls]
     clauses:
       - { text: /job is deleted, when: { kind: etcdctl.output, id: watch } }
 takeaway: Without a quorum nothing is committed and no lease expires. A write that timed out may still be committed later.

@@ -287,6 +287,11 @@ function formatRate({ from, to, kind, perMillion }: Of<'packet-loss' | 'duplicat
  * 10.10.10.9".
  */
 function formatBoot(action: Of<'boot' | 'reboot'>): string {
+  return `${formatCommand(action)}${formatBootChange(action)}`
+}
+
+/** Formats the configuration change of a boot, from its colon on. Empty if there is none. */
+export function formatBootChange(action: Of<'boot' | 'reboot'>): string {
   const { privateIpv4, publicIpv4, userData, etcd, flags } = action.change ?? {}
   const changes = [
     privateIpv4 === undefined ? '' : `private address ${privateIpv4}`,
@@ -295,9 +300,7 @@ function formatBoot(action: Of<'boot' | 'reboot'>): string {
     etcd === undefined ? '' : 'new etcd configuration',
     flags === undefined ? '' : flags.join(' ') || 'no added flags',
   ].filter((change) => change !== '')
-  return changes.length === 0
-    ? formatCommand(action)
-    : `${formatCommand(action)}: ${changes.join(', ')}`
+  return changes.length === 0 ? '' : `: ${changes.join(', ')}`
 }
 
 function formatDnsFault(fault: Of<'dns'>): string {

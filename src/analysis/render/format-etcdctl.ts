@@ -189,13 +189,14 @@ export const formatEtcdctlExit = (
   formatEndOfHold(command, exit) ?? formatCall(command, formatEtcdctlAnswer(command, exit, detail))
 
 /** Describes the end of a command that holds a lock, a leadership or a lease. */
-function formatEndOfHold(
+export function formatEndOfHold(
   { name, target, isObserver }: EtcdctlCall,
   exit: EtcdctlExited,
 ): string | undefined {
   const conclusion = concludeExit(exit)
   const isSuccess = conclusion.kind === 'succeeded'
-  if (isSuccess && conclusion.unmet === 'lease') return UNMET.lease
+  if (isSuccess && (conclusion.unmet === 'lease' || conclusion.unmet === 'renewal'))
+    return UNMET[conclusion.unmet]
   if (isObserver || (name !== 'lock' && name !== 'elect')) return undefined
   if (!isSuccess && exit.conclusion === undefined) return undefined
   const wasHeld = conclusion.kind === 'unknown' && conclusion.wasHeld
@@ -203,7 +204,11 @@ function formatEndOfHold(
   return `${verb} ${name === 'lock' ? 'lock' : 'leadership of'} ${quoteName(target)}`
 }
 
-const UNMET = { key: 'key not found', lease: 'loses its lease' } as const
+const UNMET = {
+  key: 'key not found',
+  lease: 'loses its lease',
+  renewal: 'gives up renewing its lease',
+} as const
 
 /** Formats the value read or the error. Empty if the answer only confirms the request. */
 export function formatEtcdctlAnswer(

@@ -40,8 +40,12 @@ export interface Success {
   readonly deleted?: number
   /** The member list of the v3 API. A member that has never started has no name. */
   readonly members?: readonly { name: string; peerUrls: readonly string[]; isLearner: boolean }[]
-  /** Why the client did not get what it wanted. After `compare`, the other branch has been applied. */
-  readonly unmet?: 'key' | 'compare' | 'lease'
+  /**
+   * Why the client did not get what it wanted. After `compare`, the other branch has been applied.
+   * After `lease`, etcd has said that the lease is gone. After `renewal`, the client has had no answer
+   * to its keep-alives for a whole TTL, and the lease may still exist.
+   */
+  readonly unmet?: 'key' | 'compare' | 'lease' | 'renewal'
 }
 
 export const REFUSED: Conclusion = { kind: 'refused' }

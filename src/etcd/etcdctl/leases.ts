@@ -102,7 +102,7 @@ function keepAlive(invocation: Invocation): Task {
     lease: lease.id,
     isOnce,
     onMessage(ttl) {
-      if (ttl <= 0) {
+      if (ttl === null || ttl <= 0) {
         // With `--once`, the client library reports an expired lease as an error.
         const notFound = 'etcdserver: requested lease not found'
         return {
@@ -111,7 +111,7 @@ function keepAlive(invocation: Invocation): Task {
             ? exitWithError(notFound, EXIT.badConnection)
             : {
                 ...exitOk(`${name} expired or revoked.\n`),
-                conclusion: { kind: 'succeeded', unmet: 'lease' },
+                conclusion: { kind: 'succeeded', unmet: ttl === null ? 'renewal' : 'lease' },
               },
         }
       }

@@ -29,7 +29,12 @@ import {
   type Knowledge,
   NO_KNOWLEDGE,
 } from './call.ts'
-import { WORKLOAD_FEATURES, type WorkloadConfig, type WorkloadFeature } from './config.ts'
+import {
+  formatRequestId,
+  WORKLOAD_FEATURES,
+  type WorkloadConfig,
+  type WorkloadFeature,
+} from './config.ts'
 import { HISTORY_CALLS, KV_CALLS, TXN_CALLS, WATCH_CALLS } from './kv.ts'
 import { ELECTION_CALLS, LEASE_CALLS, LOCK_CALLS } from './leases.ts'
 import {
@@ -237,7 +242,7 @@ function send(
     Math.max(0, workload.endsAt - at) + seconds(1),
   )
   workload.requests += 1
-  const id = `${config.id}-${workload.requests}`
+  const id = formatRequestId(config, workload.requests)
   workload.pending.set(id, { client, call, lastChunk: { body: '' } })
   env.send({ at, id, call, endpoint, timeoutUs, token: workload.clients[client]?.token ?? '' })
 }

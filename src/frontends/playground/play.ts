@@ -34,7 +34,7 @@ import {
   type ChangedExpectation,
   describeChangedExpectations,
 } from './report/changed-expectations.ts'
-import { createRunResult, type RunResult } from './report/result.ts'
+import { createRunResult, type RunResult, toCaptionedFailures } from './report/result.ts'
 import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
 import { sandboxOf } from './sandbox.ts'
 import { listRestTimes, withSandboxStops } from './sandbox-playback.ts'
@@ -260,6 +260,7 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
       frameStarts: responseSeqs,
       checkTimes: [...checkTimes, ...(isSandbox ? [...listRestTimes(steps), run.end.at] : [])],
       ...narrationEnd,
+      failures: isLesson ? [] : toCaptionedFailures(run, result.failures),
       whatIf: reason && { ...reason, at: lastStepAt },
       skipped: original?.ended && ended ? listSkippedSteps(original.ended, ended) : [],
       pauses: steps

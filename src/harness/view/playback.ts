@@ -10,7 +10,14 @@ import type { Run } from '../run/run.ts'
 /** User interactions that the scenario's narration does not cover. */
 export type UserChanges = Pick<
   PlaybackSource,
-  'changedAt' | 'narratedSeq' | 'whatIf' | 'skipped' | 'pauses' | 'frameStarts' | 'checkTimes'
+  | 'changedAt'
+  | 'narratedSeq'
+  | 'whatIf'
+  | 'skipped'
+  | 'failures'
+  | 'pauses'
+  | 'frameStarts'
+  | 'checkTimes'
 >
 
 function toPlaybackMachine(config: MachineConfig): PlaybackMachine {

@@ -21,6 +21,10 @@ export interface Caption {
   /** The last event that the text names, on which playback stops. Null if it names no single event. */
   readonly endSeq: number | null
   readonly text: string
+  /** See `KeyEvent.restsAt`. */
+  readonly restsAt?: SimTime | undefined
+  /** If `text` ends with a failure, the sentences before that one. */
+  readonly beforeFailure?: string | undefined
   /** A question that the reader answers before event `seq` is shown; may be empty. */
   readonly ask: string
   readonly choices: readonly NarrationChoice[]
@@ -182,7 +186,9 @@ const MAX_WHAT_IF_CAPTIONS = 30
 export function mergeKeyEvents(all: readonly KeyEvent[], maxCaptions = MAX_WHAT_IF_CAPTIONS) {
   const keyEvents = all
     .filter(({ shownAs }) => shownAs !== 'cause')
-    .sort((a, b) => a.endSeq - b.endSeq)
+    .sort(
+      (a, b) => a.endSeq - b.endSeq || Number(a.part === 'failure') - Number(b.part === 'failure'),
+    )
   // A change of the cluster shares the caption of its cause.
   let groups = groupWhile(
     keyEvents,
@@ -191,17 +197,37 @@ export function mergeKeyEvents(all: readonly KeyEvent[], maxCaptions = MAX_WHAT_
   for (let within = 200_000; groups.length > maxCaptions && within < 1e13; within *= 4) {
     groups = groupWhile(keyEvents, (open, next) => next.t - (open.at(-1)?.t ?? 0) <= within)
   }
-  groups = groups.flatMap((group) => groupWhile(group, canShareCaption))
+  const starts = new Set(groups.map(([first]) => first))
+  groups = groupWhile(
+    keyEvents,
+    (open, next) => isInseparable(open, next) || (!starts.has(next) && canShareCaption(open, next)),
+  )
   return groups.map((group, position) => {
     const { text, endSeq } = joinKeyEvents(group)
     const free = (groups[position - 1]?.at(-1)?.endSeq ?? 0) + 1
-    return { seq: Math.min(endSeq, Math.max(free, group[0]?.seq ?? 0)), endSeq, text }
+    const caption = { seq: Math.min(endSeq, Math.max(free, group[0]?.seq ?? 0)), endSeq, text }
+    const failure = group.find(({ part }) => part === 'failure')
+    if (failure === undefined) return caption
+    const others = group.filter(({ part }) => part !== 'failure')
+    const beforeFailure = others.length === 0 ? '' : joinKeyEvents(others).text
+    return { ...caption, restsAt: failure.restsAt, beforeFailure }
   })
 }
 
-/** An essential event for which a caption has no room begins the next one. */
-const canShareCaption = (open: readonly KeyEvent[], next: KeyEvent): boolean =>
-  !isEssential(next) || joinKeyEvents([...open, next]).text.length <= MAX_CAPTION_LENGTH
+/** Two captions cannot rest at the same frame, because only the second would be seen. */
+const isInseparable = (open: readonly KeyEvent[], { endSeq, restsAt }: KeyEvent): boolean =>
+  open.at(-1)?.endSeq === endSeq && open.at(-1)?.restsAt === restsAt
+
+/**
+ * An action begins a caption unless the open one began in the same instant, and a failure has one to
+ * itself. An essential event for which a caption has no room begins the next one.
+ */
+function canShareCaption(open: readonly KeyEvent[], next: KeyEvent): boolean {
+  const last = open.at(-1)
+  if (next.part === 'failure' || last?.part === 'failure') return false
+  if (next.part === 'action' && open[0]?.t !== next.t) return false
+  return !isEssential(next) || joinKeyEvents([...open, next]).text.length <= MAX_CAPTION_LENGTH
+}
 
 function groupWhile(
   keyEvents: readonly KeyEvent[],

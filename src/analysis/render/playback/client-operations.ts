@@ -27,6 +27,8 @@ export interface ClientOperation {
   /** A description of the request, such as `writes /colour: red`. */
   readonly request: string
   readonly call: ClientCall
+  /** Who sends it: a host of clients, `a client on m1` if that contacts another member, or else `a client`. */
+  readonly sender: string
   /** The machine that the client contacts; empty if it may contact several. */
   readonly via: string
   /** The successive states of the operation, starting with `pending`. */
@@ -68,11 +70,16 @@ export function findClientOperations(
         event.kind === 'client.requested'
           ? describeClientCall(event, isV04)
           : describeEtcdctlCall({ ...event, keyRequest: keyRequestOf(action) })
+      const via = findContactedMachine(outcome, machines)
       operations.set(action, {
         id: action.id,
         request: formatCall(call, ''),
         call,
-        via: findContactedMachine(outcome, machines),
+        sender: nameSender(
+          machines.find(({ name }) => name === action.from),
+          via,
+        ),
+        via,
         states: [{ seq, kind: 'pending', answer: '', text: 'waiting' }],
       })
     }
@@ -93,15 +100,21 @@ export function listChangedOperations(
   afterSeq: number,
   untilSeq: number,
 ) {
-  const changed = operations.flatMap(({ id, request, via, states }) => {
+  const changed = operations.flatMap(({ id, request, sender, via, states }) => {
     const state = states.findLast(({ seq }) => seq <= untilSeq)
-    return state !== undefined && state.seq > afterSeq ? { id, request, via, state } : []
+    return state !== undefined && state.seq > afterSeq ? { id, request, sender, via, state } : []
   })
   return changed.filter(({ via, request, state }) => {
     const later = changed.filter((one) => one.state.seq > state.seq)
     const isRepeated = later.some((one) => one.request === request && one.state.text === state.text)
     return !(isRepeated && state.kind === 'failed') && later.every((one) => one.via !== via)
   })
+}
+
+/** The name of a member alone would read as if etcd sent the request. */
+function nameSender(host: PlaybackMachine | undefined, via: string): string {
+  if (host?.client !== undefined) return host.name
+  return host === undefined || host.name === via ? 'a client' : `a client on ${host.name}`
 }
 
 /** Returns the machine that a request is sent to, or an empty string if there are several. */

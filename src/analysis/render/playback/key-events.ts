@@ -5,16 +5,21 @@ import { formatElapsed } from '../../../base/text/format-time.ts'
 import { MEMBER_MISMATCH_ERROR } from '../../../base/text/log-line.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import { truncate } from '../../../base/text/truncate.ts'
-import { type SimTime, seconds } from '../../../base/time.ts'
+import { NEVER, type SimTime, seconds } from '../../../base/time.ts'
 import { routeOf } from '../../../etcd/api/route.ts'
 import type { Conclusion } from '../../../etcd/client/conclusion.ts'
+import { formatRequestId } from '../../../etcd/workload/config.ts'
 import type { ConfigRejected } from '../../../machine/cloudinit/event.ts'
 import type { Fault } from '../../../world/actions/action.ts'
 import {
   erasesDisk,
+  getLifetime,
+  hasProperty,
+  isByOperator,
   isFault,
   isPowerCut,
   isRequestAction,
+  type RequestAction,
 } from '../../../world/actions/action-properties.ts'
 import { DISCOVERY_HOST, DISCOVERY_HOSTS, isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
@@ -26,13 +31,16 @@ import {
   collectOutcomes,
   createRepetitionFilter,
   type RequestOutcome,
+  requestIdOf,
 } from '../../requests/outcome.ts'
-import { formatAction, formatHealedFault } from '../format-action.ts'
+import { formatAction, formatBootChange, formatHealedFault } from '../format-action.ts'
 import {
   describeEtcdctlCall,
   describeMemberRequest,
+  formatEndOfHold,
   formatEtcdctlAnswer,
   formatEtcdctlExit,
+  formatEtcdctlOutput,
 } from '../format-etcdctl.ts'
 import { formatConnectionFailure, formatDiscoveryFailure, formatEvent } from '../format-event.ts'
 import {
@@ -46,7 +54,9 @@ import {
   revealsEtcd04,
 } from '../format-http.ts'
 import { findLeaseChanges } from '../lease-changes.ts'
+import { readGrantedLease } from '../lease-owners.ts'
 import { findRemovals, isImpliedByStep, type Removals } from '../removals.ts'
+import { OPERATOR } from '../walk/row.ts'
 import { type Campaign, describeFailedCampaign, recordRefusal, recordRequest } from './campaigns.ts'
 import {
   type ClusterHistory,
@@ -54,7 +64,7 @@ import {
   findExpiries,
   readClusterHistory,
 } from './cluster-events.ts'
-import { describeOneWay } from './one-way.ts'
+import { describeOneWay, isOneWay } from './one-way.ts'
 import { findPartialHeals } from './partitions.ts'
 import { areApart, type ClusterChange, findClusterChanges } from './raft-logs.ts'
 
@@ -73,18 +83,37 @@ export interface KeyEvent {
   /** True for the end of a request that may or may not have changed the members. */
   readonly mayChangeMembers?: boolean
   /**
+   * Its part in the course of the run. An `action`, such as a fault or its end, begins a caption, so
+   * that its effects follow it. `evidence` is the result of an operator's command, or a request or
+   * lease that a failure names. A `failure` ends a caption.
+   */
+  readonly part?: 'action' | 'evidence' | 'failure' | undefined
+  /** The time of a failure that comes later than the event `endSeq`, with no event of its own. */
+  readonly restsAt?: SimTime | undefined
+  /**
    * Where the event is shown: as a caption (`step`), in a violation's timeline (`cause`), or both.
    */
   readonly shownAs: 'step' | 'cause' | 'both'
 }
 
-/** Returns true for a change of leader, members or quorum, which no caption may leave out. */
+/** Returns true if no caption may leave the event out: it has a `part`, or changes the leader, members or quorum. */
 export const isEssential = ({
   role,
   isOfCluster = false,
   mayChangeMembers = false,
+  part,
 }: KeyEvent): boolean =>
-  role === 'leader' || role === 'former-leader' || isOfCluster || mayChangeMembers
+  part !== undefined ||
+  role === 'leader' ||
+  role === 'former-leader' ||
+  isOfCluster ||
+  mayChangeMembers
+
+/** The IDs of some requests and leases. */
+export interface Evidence {
+  readonly requests: ReadonlySet<string>
+  readonly leases: ReadonlySet<string>
+}
 
 interface ScanState {
   readonly history: ClusterHistory
@@ -123,14 +152,17 @@ interface ScanState {
 
 /**
  * Finds the key events of a run, in order. They serve as captions where there is no narration.
- * Requests are described by their results, and actions that have no effect are left out.
- * Repeated sentences are suppressed until the next action other than a client request, unless
- * the leader changes.
+ * Every fault has one, and so has its end. Requests are described by their results, and a workload
+ * by one sentence. Repeated sentences are suppressed until the next action other than a client
+ * request, unless the leader changes.
+ *
+ * @param evidence - The requests and leases that failures name. They are described even if they belong to a workload.
  */
 export function findKeyEvents(
   events: Iterable<TraceRecord>,
   machines: ReadonlySet<string>,
   history = readClusterHistory(),
+  evidence: Evidence = { requests: new Set(), leases: new Set() },
 ): readonly KeyEvent[] {
   const keyEvents: KeyEvent[] = []
   const state: ScanState = {
@@ -151,23 +183,29 @@ export function findKeyEvents(
     outcomes: collectOutcomes(events),
     sent: new Map(),
     faults: [],
-    isOn: new Map(DISCOVERY_HOSTS.map((host) => [host, true])),
+    isOn: new Map([...DISCOVERY_HOSTS, ...listInitiallyOn(events)].map((host) => [host, true])),
     offSince: new Map(),
     isV04: false,
   }
   const leaseChanges = findLeaseChanges(events)
   const partialHeals = findPartialHeals(events)
   const isFolded = createRepetitionFilter(state.outcomes)
+  const traffic = findWorkloadTraffic(events, state.outcomes)
   for (const recorded of events) {
-    if (isFolded(recorded)) continue
     const { seq, t, machine, event } = recorded
+    const id = requestIdOf(recorded) ?? ''
+    const isEvidence =
+      'lease' in event ? evidence.leases.has(event.lease) : evidence.requests.has(id)
+    const isTraffic = 'lease' in event ? traffic.leases.has(event.lease) : traffic.requests.has(id)
     state.isV04 ||= revealsEtcd04(recorded)
+    if ((isTraffic || isFolded(recorded)) && !isEvidence) continue
+    const part = findPart(state, recorded) ?? (isEvidence ? 'evidence' : undefined)
     const own = { seq, endSeq: seq, t, machine }
     // The caption of a request says enough about its grant.
     const lease = leaseChanges.get(seq)
     if (lease !== undefined && lease.kind !== 'lease.granted')
-      keyEvents.push({ ...own, text: lease.sentence, shownAs: 'step' })
-    const isResult = /^(client\.(responded|failed)|etcdctl\.exited)$/.test(event.kind)
+      keyEvents.push({ ...own, text: lease.sentence, shownAs: 'step', part })
+    const isResult = /^(client\.(responded|failed)|etcdctl\.(output|exited))$/.test(event.kind)
     const isServicePower = isDiscoveryHost(machine) && event.kind.startsWith('machine.')
     if (machine !== null && !machines.has(machine) && !isResult && !isServicePower) continue
     if (event.kind === 'action.applied' && event.action.kind !== 'request') state.emitted.clear()
@@ -190,16 +228,15 @@ export function findKeyEvents(
       keyEvents.push(toKeyEvent(campaign, t - since.t))
     const isLeaderChange = change.role === 'leader' || change.role === 'former-leader'
     if (state.removals.passingRoles.has(seq)) continue
-    if (text === undefined || (state.emitted.has(text) && !isLeaderChange)) continue
+    if (text === undefined || (state.emitted.has(text) && !isLeaderChange && !part)) continue
     state.emitted.add(text)
-    const id = isResult && 'id' in event ? String(event.id) : ''
-    const outcome = state.outcomes.get(id)
+    const outcome = isResult ? state.outcomes.get(id) : undefined
     if (isImpliedByStep(outcome)) continue
     const doubt = outcome && isMemberChangeInDoubt(outcome) && { mayChangeMembers: true }
-    const sent = isPrompt(outcome) ? state.sent.get(id) : undefined
+    const sent = outcome && t - outcome.sentAt < PROMPT_US ? state.sent.get(id) : undefined
     const begin = (event.kind === 'raft.became-leader' ? since : sent) ?? recorded
     const shownAs = chooseUse(event, state)
-    keyEvents.push({ ...own, seq: begin.seq, t: begin.t, text, shownAs, ...change, ...doubt })
+    keyEvents.push({ ...own, seq: begin.seq, t: begin.t, text, shownAs, part, ...change, ...doubt })
   }
   for (const campaign of state.campaigns.values()) keyEvents.push(toKeyEvent(campaign))
   keyEvents.push(...findExpiries([...events], history))
@@ -207,16 +244,69 @@ export function findKeyEvents(
   return keyEvents.sort((a, b) => a.seq - b.seq)
 }
 
+/** Lists the machines that have power from the start, such as a bare one. They have no event for that. */
+function listInitiallyOn(events: Iterable<TraceRecord>): readonly string[] {
+  const isOn = new Map<string, boolean>()
+  for (const { machine, event } of events)
+    if (machine !== null && !isOn.has(machine) && POWER_EVENTS.test(event.kind))
+      isOn.set(machine, event.kind !== 'machine.powered-on')
+  return [...isOn].flatMap(([machine, wasOn]) => (wasOn ? machine : []))
+}
+
+const POWER_EVENTS = /^machine\.(powered-o(n|ff)|crashed|paused)$|^process\.started$/
+
+/** Returns the requests that the workloads of a run have sent, and the leases that those were granted. */
+function findWorkloadTraffic(
+  events: Iterable<TraceRecord>,
+  outcomes: ScanState['outcomes'],
+): Evidence {
+  const [requests, leases] = [new Set<string>(), new Set<string>()]
+  for (const { event } of events) {
+    if (event.kind === 'action.applied' && event.action.kind === 'workload') {
+      // A request that is planned for a time after the end of the run leaves a gap in the numbers.
+      for (let number = 1; number <= outcomes.size + event.action.clients; number += 1)
+        requests.add(formatRequestId(event.action, number))
+    }
+    if (event.kind !== 'client.requested' && event.kind !== 'client.responded') continue
+    const request = requests.has(event.id) ? outcomes.get(event.id)?.http?.event : undefined
+    const lease = request && readGrantedLease(request, event)
+    if (lease !== undefined) leases.add(lease)
+  }
+  return { requests, leases }
+}
+
+/** The first start of a machine, and reads and writes, are the ordinary life of a cluster and have no part. */
+function findPart(
+  { everMembers, offSince, outcomes }: ScanState,
+  { event }: TraceRecord,
+): KeyEvent['part'] {
+  if (event.kind === 'fault.healed') return 'action'
+  if (event.kind === 'etcdctl.exited') {
+    const action = outcomes.get(event.id)?.action
+    const isCommand = action?.kind === 'etcdctl' && !isByOperator(action)
+    return isCommand && describeEtcdctlCall(action).key === undefined ? 'evidence' : undefined
+  }
+  if (event.kind !== 'action.applied') return undefined
+  const { action } = event
+  if (action.kind === 'boot' || action.kind === 'start')
+    return everMembers.has(action.machine) || offSince.has(action.machine) ? 'action' : undefined
+  return action.kind === 'workload' || !hasProperty(action, 'traffic') ? 'action' : undefined
+}
+
 /**
- * Merges the captions of one-way cuts that begin or end together, and of machines that get their power
+ * Merges the captions of link faults that begin or end together, and of machines that get their power
  * back together. A step creates a separate fault for each link or machine. Removes the previous caption
  * of the batch from `keyEvents`, and returns the text for the whole batch.
  */
 function mergeFaults(state: ScanState, { seq, t, event }: TraceRecord, keyEvents: KeyEvent[]) {
   if (event.kind !== 'action.applied' && event.kind !== 'fault.healed') return undefined
   const [{ action }, isHealed] = [event, event.kind === 'fault.healed']
-  const isPowerBack = isHealed && isPowerCut(action) && !isDiscoveryHost(action.machine)
-  if (action.kind !== 'partition-oneway' && !isPowerBack) return undefined
+  const isPowerBack =
+    isHealed &&
+    isPowerCut(action) &&
+    !isDiscoveryHost(action.machine) &&
+    !isProlonged(state, action)
+  if (!isOneWay(action) && !isPowerBack) return undefined
   const key = `${t} ${event.kind} ${action.kind}`
   const { batch } = state
   const continues = batch?.key === key && batch.seq === keyEvents.at(-1)?.seq
@@ -225,14 +315,13 @@ function mergeFaults(state: ScanState, { seq, t, event }: TraceRecord, keyEvents
   state.batch = { key, seq, faults }
   return isPowerBack
     ? describePowerReturn(faults.filter(isPowerCut).map(({ machine }) => machine))
-    : describeOneWay(
-        faults.filter((fault) => fault.kind === 'partition-oneway'),
-        isHealed,
-      )
+    : describeOneWay(faults.filter(isOneWay), isHealed)
 }
 
 /** A campaign that lasts this long has a caption at its first attempt, however it ends. */
 const SLOW_CAMPAIGN_US = seconds(1)
+
+const PROMPT_US = seconds(1)
 
 const MAX_ERROR_LENGTH = 100
 
@@ -244,7 +333,14 @@ function toKeyEvent(campaign: Campaign, durationUs?: number): KeyEvent {
 
 /** Whether a request ends so soon that one caption covers it from its start to its result. */
 const isPrompt = (outcome: RequestOutcome | undefined): boolean =>
-  outcome !== undefined && outcome.endedAt !== null && outcome.endedAt - outcome.sentAt < seconds(1)
+  outcome !== undefined && outcome.endedAt !== null && outcome.endedAt - outcome.sentAt < PROMPT_US
+
+/** Whether a request ends soon, or soon gets the lock or the leadership that it then holds. */
+const isAnsweredPromptly = (outcome: RequestOutcome | undefined): boolean =>
+  isPrompt(outcome) ||
+  (outcome !== undefined &&
+    getLifetime(outcome.action) === 'holding' &&
+    (outcome.firstOutputAt ?? NEVER) - outcome.sentAt < PROMPT_US)
 
 function isMemberChangeInDoubt(outcome: RequestOutcome): boolean {
   const { action } = outcome
@@ -277,7 +373,7 @@ function chooseUse(
   if (event.kind !== 'action.applied')
     return /^(raft|client|etcdctl)\./.test(event.kind) ? 'step' : 'both'
   const { action } = event
-  if (action.kind === 'etcdctl' && isPrompt(outcomes.get(action.id))) return 'cause'
+  if (action.kind === 'etcdctl' && isAnsweredPromptly(outcomes.get(action.id))) return 'cause'
   if (action.kind === 'etcdctl' && isOn.get(action.from) === false) return 'cause'
   return action.kind === 'clock-skew' ? 'step' : 'both'
 }
@@ -293,8 +389,9 @@ function describeKeyEvent(state: ScanState, recorded: TraceRecord): string | und
   const { machine, event } = recorded
   if (event.kind === 'action.applied') return handleAction(state, event.action)
   if (event.kind === 'fault.healed') {
-    endFaults(state, (fault) => isSameJson(fault, event.action))
-    return describeHealing(event.action)
+    const ended = state.faults.find((fault) => isSameJson(fault, event.action))
+    endFaults(state, (fault) => fault === ended)
+    return describeEnd(state, event.action)
   }
   if (machine === null) return undefined
   const campaign = state.campaigns.get(machine)
@@ -356,9 +453,14 @@ function describeKeyEvent(state: ScanState, recorded: TraceRecord): string | und
       state.isOn.set(machine, true)
       endFaults(state, (fault) => isPowerCut(fault) && fault.machine === machine)
       return undefined
+    case 'machine.resumed':
+      endFaults(state, (fault) => fault.kind === 'pause' && fault.machine === machine)
+      return undefined
     case 'machine.crashed':
     case 'machine.powered-off':
     case 'machine.paused':
+      if (event.kind !== 'machine.paused')
+        endFaults(state, (fault) => fault.kind === 'pause' && fault.machine === machine)
       state.isOn.set(machine, event.kind === 'machine.paused')
       if (event.kind !== 'machine.paused') state.offSince.set(machine, recorded.t)
       state.campaigns.delete(machine)
@@ -386,7 +488,7 @@ function describeExit({ latest, history }: ScanState, machine: string, code: num
 function describeMemberEvent(
   state: ScanState,
   machine: string,
-  { seq, event }: TraceRecord,
+  { seq, t, event }: TraceRecord,
 ): string | undefined {
   switch (event.kind) {
     case 'process.exited': {
@@ -444,16 +546,24 @@ function describeMemberEvent(
         `${state.machines.has(machine) ? `Through ${machine}, a` : 'A'} client ${result}${formatDoubt(state, event.id, call)}.`
       )
     }
+    case 'etcdctl.output': {
+      const outcome = state.outcomes.get(event.id)
+      if (outcome?.action.kind !== 'etcdctl' || getLifetime(outcome.action) !== 'holding')
+        return undefined
+      if (t !== outcome.firstOutputAt) return undefined
+      return `${nameCompetitor(outcome.action)} ${formatEtcdctlOutput(describeEtcdctlCall(outcome.action), event)}.`
+    }
     case 'etcdctl.exited': {
       const action = state.outcomes.get(event.id)?.action
       if (action?.kind !== 'etcdctl') return undefined
       const call = describeEtcdctlCall(action)
       const result = formatEtcdctlExit(call, event)
+      const isEndOfHold = formatEndOfHold(call, event) !== undefined
       const change = describeMemberRequest(action)
       if (change !== undefined) return `${capitalize(change)} ${formatEnding(concludeExit(event))}.`
       return (
         describeLateResult(state, event.id, call, formatEtcdctlAnswer(call, event)) ??
-        `A client ${call.isQuoted ? 'runs ' : ''}${result.replace(/\.$/, '')}${formatDoubt(state, event.id, call)}.`
+        `${nameCompetitor(action)} ${call.isQuoted && !isEndOfHold ? 'runs ' : ''}${result.replace(/\.$/, '')}${formatDoubt(state, event.id, call)}.`
       )
     }
     default:
@@ -528,11 +638,19 @@ function handleAction(state: ScanState, action: AppliedAction): string | undefin
     const ended = endFaults(state, ({ id }) => action.id === undefined || id === action.id)
     if (ended.length === 0) return undefined
     if (action.id === undefined) return 'All faults are healed.'
-    const cuts = ended.filter((fault) => fault.kind === 'partition-oneway')
-    const others = ended.filter(({ kind }) => kind !== 'partition-oneway').map(describeHealing)
+    const cuts = ended.filter(isOneWay)
+    const others = ended
+      .filter((fault) => !isOneWay(fault))
+      .map((fault) => describeEnd(state, fault))
     return [...new Set(others), ...(cuts.length > 0 ? [describeOneWay(cuts, true)] : [])].join(' ')
   }
   const isShown = hasEffect(state, action)
+  if ((isPowerCut(action) || action.kind === 'pause') && !state.isOn.get(action.machine)) {
+    // The world keeps such a fault only if it prolongs another.
+    if (isPowerCut(action) && isProlonged(state, action)) state.faults = [...state.faults, action]
+    const loss = erasesDisk(action) ? ', and loses its data' : ''
+    return `${nameHost(action.machine)} is already powered off when a ${action.kind}${formatDurationSuffix(action.durationUs)} is injected${loss}.`
+  }
   if (action.kind === 'discovery') endFaults(state, ({ kind }) => kind === 'discovery')
   if (isFault(action) && !(action.kind === 'discovery' && action.state === 'up'))
     state.faults = [...state.faults, action]
@@ -543,12 +661,27 @@ function handleAction(state: ScanState, action: AppliedAction): string | undefin
 
 /** Whether an action changes anything by itself. A request does so only through its result. */
 function hasEffect({ isOn, faults }: ScanState, action: AppliedAction): boolean {
-  if (isPowerCut(action)) return isOn.get(action.machine) === true
-  if (action.kind === 'boot') return isOn.get(action.machine) !== true
-  if (action.kind === 'wipe') return isOn.has(action.machine)
-  if (isFault(action))
-    return !faults.some((fault) => isSameJson(withoutId(fault), withoutId(action)))
-  return action.kind !== 'request' && action.kind !== 'select' && action.kind !== 'trigger'
+  if (action.kind === 'boot') {
+    const isShuttingDown = faults.some((one) => isPowerCut(one) && one.machine === action.machine)
+    return isOn.get(action.machine) !== true || isShuttingDown
+  }
+  return !['request', 'raw-request', 'send', 'app-call', 'select', 'trigger'].includes(action.kind)
+}
+
+/** Whether another active fault keeps the machine of this one powered off, or paused. */
+const isProlonged = ({ faults }: ScanState, fault: Fault & { readonly machine: string }): boolean =>
+  faults.some(
+    (other) =>
+      hasProperty(other, 'outage') &&
+      other.machine === fault.machine &&
+      isPowerCut(other) === isPowerCut(fault),
+  )
+
+/** Describes the end of a fault that is no longer in `state`. */
+function describeEnd(state: ScanState, fault: Fault): string {
+  if (!hasProperty(fault, 'outage') || !isProlonged(state, fault)) return describeHealing(fault)
+  const effect = isPowerCut(fault) ? 'powered off' : 'paused'
+  return `A ${fault.kind} of ${fault.machine} ends, but another fault keeps it ${effect}.`
 }
 
 /**
@@ -556,6 +689,12 @@ function hasEffect({ isOn, faults }: ScanState, action: AppliedAction): boolean 
  * generates the IDs, so they mean nothing to the user.
  */
 const withoutId = ({ id: _, ...fault }: Fault): Fault => fault
+
+/** Clients that compete for a lock or a lease are told apart by their hosts. */
+const nameCompetitor = (action: RequestAction): string =>
+  getLifetime(action) === 'holding' && action.from !== OPERATOR
+    ? `A client on ${action.from}`
+    : 'A client'
 
 /** Names a host at the start of a sentence. */
 const nameHost = (host: string): string =>
@@ -567,7 +706,6 @@ const describePowerReturn = (machines: readonly string[]): string =>
 function describeHealing(fault: Fault): string {
   if (isPowerCut(fault)) return describePowerReturn([fault.machine])
   if (fault.kind === 'pause') return `${nameHost(fault.machine)} resumes.`
-  if (fault.kind === 'partition-oneway') return describeOneWay([fault], true)
   if (fault.kind !== 'partition') return toSentence(formatHealedFault(withoutId(fault)))
   const [first = [], second = [], third] = fault.groups
   if (first.length === 1 && second.length > 1 && third === undefined)
@@ -578,13 +716,30 @@ function describeHealing(fault: Fault): string {
 const formatSides = (groups: readonly (readonly string[])[]): string =>
   groups.map((group) => group.filter((host) => !isDiscoveryHost(host)).join(', ')).join(' | ')
 
+const DISK_LOSSES = {
+  kept: '',
+  'unsynced-lost': ', and its unsynced writes',
+  torn: ', which tears a write to its disk',
+  wiped: ', and its data',
+} as const
+
 /** Describes an action as a caption sentence. */
 function describeAction(action: AppliedAction): string {
   switch (action.kind) {
     case 'crash':
-      return `${nameHost(action.machine)} loses power${formatDurationSuffix(action.durationUs)}${erasesDisk(action) ? ', and its data' : ''}.`
+      return `${nameHost(action.machine)} loses power${formatDurationSuffix(action.durationUs)}${DISK_LOSSES[action.disk]}.`
     case 'boot':
       return `${nameHost(action.machine)} is powered on.`
+    case 'reboot':
+      return `${nameHost(action.machine)} is told to reboot${formatBootChange(action)}.`
+    case 'resume':
+      return `${nameHost(action.machine)} resumes.`
+    case 'respawn':
+      return `etcd is started again on ${action.machine}.`
+    case 'replace-member':
+      return `The member on ${action.machine} is to be replaced: it is removed, and its machine is powered off and wiped.`
+    case 'pause-program':
+      return `The application on ${action.machine} is paused${formatDurationSuffix(action.durationUs)}.`
     case 'join':
       return `${action.machine} is told to join the cluster${action.isLearner ? ' as a learner' : ''}.`
     case 'wipe':
@@ -603,8 +758,6 @@ function describeAction(action: AppliedAction): string {
       return `${action.program} is killed on ${action.machine}.`
     case 'start':
       return `${action.program} is started on ${action.machine}.`
-    case 'partition-oneway':
-      return describeOneWay([action], false)
     case 'remove-member':
       return `A client asks to remove ${action.machine}.`
     case 'discovery':
@@ -625,7 +778,7 @@ function describeAction(action: AppliedAction): string {
       const change = describeMemberRequest(action)
       const { description, value, isQuoted } = describeEtcdctlCall(action)
       const call = `${isQuoted ? 'runs ' : ''}${description}${value && `: ${value}`}`
-      return `A client ${change === undefined ? call : `sends ${change}`}, and waits.`
+      return `${nameCompetitor(action)} ${change === undefined ? call : `sends ${change}`}, and waits.`
     }
     default: {
       const phrase = formatAction(action)

@@ -17,14 +17,16 @@ import type { SimTime } from '../../../base/time.ts'
 import { isEtcdExecutable } from '../../../base/version.ts'
 import type { ObservedMessage, RaftHistory } from '../../../world/raft-history.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
-import type { Violation } from '../../invariants/invariant.ts'
+import type { Violation, ViolationData } from '../../invariants/invariant.ts'
+import { requestIdOf } from '../../requests/outcome.ts'
 import { collectJournalUnits, type JournalUnits, unitOfSystemdLine } from '../journal-units.ts'
+import { findLeaseOwners, type LeaseOwner } from '../lease-owners.ts'
 import type { Narration } from '../narration.ts'
 import { type BoundWhatIf, createCaptions } from './captions.ts'
 import { type ClientOperation, findClientOperations } from './client-operations.ts'
 import { type ClusterHistory, readClusterHistory } from './cluster-events.ts'
-import { buildFrames, buildLane, type Frame, type LaneSegment } from './frames.ts'
-import { findKeyEvents, type KeyEvent } from './key-events.ts'
+import { buildFrames, buildLane, type Frame, type LaneSegment, type RunPoint } from './frames.ts'
+import { type Evidence, findKeyEvents, type KeyEvent } from './key-events.ts'
 import type { PlaybackMachine } from './messages.ts'
 import { addRaftFrames, findStopEvents, keepShown, markStoppedMembers } from './raft-frames.ts'
 import { type ClusterChange, findClusterChanges } from './raft-logs.ts'
@@ -67,6 +69,8 @@ export interface RaftPlayback extends RaftHistory {
   /** For each step, the messages that its last frame shows although they have arrived. */
   readonly stepMessages: readonly (readonly ObservedMessage[])[]
   readonly operations: readonly ClientOperation[]
+  /** By the ID of the lease. */
+  readonly leaseOwners: Readonly<Record<string, LeaseOwner>>
   /** The accepted joins, each with the peer that the machine has asked first and that peer's address. */
   readonly joins: readonly {
     readonly seq: number
@@ -84,6 +88,11 @@ export interface JournalRow {
   readonly t: SimTime
   readonly machine: string
   readonly text: string
+}
+
+export interface CaptionedFailure extends RunPoint {
+  readonly text: string
+  readonly data?: ViolationData | undefined
 }
 
 export interface PlaybackSource {
@@ -107,6 +116,8 @@ export interface PlaybackSource {
   readonly whatIf?: BoundWhatIf | undefined
   /** Captions for the steps that a change has made the scenario skip, by their events. Default: none. */
   readonly skipped?: readonly { readonly seq: number | null; readonly text: string }[] | undefined
+  /** The failures of the run, in time order. Each gets a caption where there is no narration. Default: none. */
+  readonly failures?: readonly CaptionedFailure[] | undefined
   /** Times at which a skip of seven days was completed. The trace has no event for this. */
   readonly pauses: readonly SimTime[]
   /** Sequence numbers of events that start a new frame even if nothing visible changes. */
@@ -124,7 +135,8 @@ export function createPlayback(source: PlaybackSource): Playback {
   const names = new Set(machines.map(({ name }) => name))
   const keyEvents = [
     ...pauses.map((t) => createSkipEvent(all, t)),
-    ...findKeyEvents(all, names, history),
+    ...findKeyEvents(all, names, history, collectEvidence(all, source)),
+    ...findFailureEvents(all, source),
     ...findStops(all, source, history),
     ...(source.skipped ?? []).flatMap(({ seq: at, text }) =>
       all
@@ -193,6 +205,7 @@ export function createPlayback(source: PlaybackSource): Playback {
               return frame && machine && !isCollapsed ? findCauses(raft, machine, frame.t) : []
             }),
             operations: findClientOperations(all, machines),
+            leaseOwners: findLeaseOwners(all),
             joins: findJoins(all, machines),
             ignoredVotes: all.filter(isIgnoredVote).map(({ t, machine }) => ({ t, machine })),
           },
@@ -212,6 +225,44 @@ function findStops(
   if (raft === undefined || states.every(({ isRunning }) => isRunning)) return []
   const frames = addRaftFrames(buildFrames(events, machines, history, new Set()), raft, events)
   return findStopEvents(markStoppedMembers(frames, raft), events)
+}
+
+/** Collects the requests and leases that the failures and violations are about. */
+function collectEvidence(
+  events: readonly TraceRecord[],
+  { failures = [], violations }: PlaybackSource,
+): Evidence {
+  const data = [...failures, ...violations].flatMap((one) => one.data ?? [])
+  const causes = new Set(violations.flatMap((one) => one.causes))
+  const shown = events.flatMap((one) => (causes.has(one.seq) ? (requestIdOf(one) ?? []) : []))
+  return {
+    requests: new Set([...data.flatMap(({ requests = [] }) => requests), ...shown]),
+    leases: new Set(data.flatMap(({ lease }) => lease ?? [])),
+  }
+}
+
+/** Returns a key event for each failure. Of several at the same point, the first stands for all. */
+function findFailureEvents(events: readonly TraceRecord[], { failures = [] }: PlaybackSource) {
+  return failures.flatMap((failure, position): KeyEvent | [] => {
+    const { at, text } = failure
+    const last = events.findLast(({ t, seq }) =>
+      failure.seq === null ? t <= at : seq <= failure.seq,
+    )
+    const previous = failures[position - 1]
+    if (last === undefined || (previous?.at === at && previous.seq === failure.seq)) return []
+    const { seq } = last
+    const restsAt = failure.seq === null && at > last.t ? at : undefined
+    return {
+      seq,
+      endSeq: seq,
+      t: at,
+      machine: null,
+      text,
+      shownAs: 'step',
+      part: 'failure',
+      restsAt,
+    }
+  })
 }
 
 function findChangedSeq(

@@ -5,7 +5,7 @@ import type { TraceRecord } from '../../../world/trace-record.ts'
 import { classifyExchange } from '../format-http.ts'
 import { hasPart } from '../picture-parts.ts'
 import type { Caption } from './captions.ts'
-import { type Frame, frameIndexOf } from './frames.ts'
+import { type Frame, frameIndexOf, frameIndexOfPoint } from './frames.ts'
 
 /**
  * The `cluster` view shows the machines and the discovery registry. The `raft` view shows the
@@ -14,7 +14,7 @@ import { type Frame, frameIndexOf } from './frames.ts'
 export type StageView = 'cluster' | 'raft'
 
 /** A playback step: a caption and its range of frames. */
-export interface PlaybackStep extends Omit<Caption, 'seq'> {
+export interface PlaybackStep extends Omit<Caption, 'seq' | 'restsAt'> {
   readonly first: number
   /** The index of the step's last frame, at which playback pauses. Never less than `first`. */
   readonly last: number
@@ -56,19 +56,27 @@ export function createSteps(source: StepSource) {
   const views = source.hasRaftView ? chooseViews(source, ranges) : []
   const frames = [...all]
   let last = -1
-  const stops = captions.map(({ seq: _, ...caption }, position): PlaybackStep => {
+  const stops = captions.map(({ seq: _, restsAt, ...caption }, position): PlaybackStep => {
     const range = ranges[position] ?? []
     const view = views[position] ?? 'cluster'
     // Before a change, a step must not go on to a heartbeat that may belong to the changed run.
     const isNextNarrated = (captions[position + 1]?.seq ?? 0) < source.changedSeq
     const isSummary = caption.isCollapsed && view === 'raft' && isNextNarrated
     const limit = limits[position] ?? all.length
+    const failure = { at: restsAt ?? 0, seq: restsAt === undefined ? caption.endSeq : null }
     const ownEnd =
-      caption.endSeq !== null
-        ? findOwnEnd(all, frameIndexOf(all, caption.endSeq), limit, caption.show ? 'picture' : view)
-        : position === captions.length - 1
-          ? all.length - 1
-          : (starts[position] ?? 0) + countOwnFrames(range, isSummary) - 1
+      caption.beforeFailure !== undefined
+        ? frameIndexOfPoint(all, failure)
+        : caption.endSeq !== null
+          ? findOwnEnd(
+              all,
+              frameIndexOf(all, caption.endSeq),
+              limit,
+              caption.show ? 'picture' : view,
+            )
+          : position === captions.length - 1
+            ? all.length - 1
+            : (starts[position] ?? 0) + countOwnFrames(range, isSummary) - 1
     const heartbeat = hasPart(caption.show ?? [], 'heartbeats')
       ? all.findIndex(({ source }, at) => at >= ownEnd && at < limit && source === 'heartbeat')
       : -1

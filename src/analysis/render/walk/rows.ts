@@ -364,6 +364,17 @@ function toRow(state: RowState, recorded: TraceRecord): WalkRow | undefined {
         return unlessRepeated(state, event.action.id, cancelledRow(state, t, event.action.id))
       }
       if (event.action.kind === 'select' && state.hasNarration) return undefined
+      // A leader hands over before its etcd exits, so the lane would show the effect before the cause.
+      if (
+        (event.action.kind === 'stop' || event.action.kind === 'reboot') &&
+        !('lastsForever' in event.action)
+      ) {
+        const label: Label =
+          event.action.kind === 'stop'
+            ? ['told to shut down', 'shuts down']
+            : ['told to reboot', 'reboots']
+        return { kind: 'marker', t, actor: event.action.machine, sign: '·', label, style: 'plain' }
+      }
       // The lane shows when a fault starts, but not that it will never end.
       if (!isShownAsNote(event.action) && !('lastsForever' in event.action)) return undefined
       return { kind: 'note', t, text: `! ${formatAction(event.action)}`, style: 'plain' }

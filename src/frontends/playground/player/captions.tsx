@@ -140,7 +140,8 @@ function Caption() {
   const { title, description } = currentRun.value
   const stop = playback.value.stops[stepIndex.value]
   const failure = currentFailure.value
-  if (failure !== undefined) return <FailureCaption failure={failure} />
+  const before = stop?.last === cursor.value ? stop.beforeFailure : undefined
+  if (failure !== undefined) return <FailureCaption failure={failure} before={before ?? ''} />
   // The first frame shows the scenario's description.
   const isStart = cursor.value === 0 && (description !== '' || stop?.ask !== '')
   if (stop === undefined || isStart) {

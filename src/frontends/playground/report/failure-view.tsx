@@ -8,6 +8,7 @@ import {
   nextQuestion,
   sandbox,
 } from '../state.ts'
+import { formatFailureTitle } from './failure-title.ts'
 import { showFailure } from './failures.ts'
 import type { RunResult, ShownFailure } from './result.ts'
 
@@ -16,31 +17,6 @@ const OUTCOME_LABELS: Readonly<Record<RunResult['outcome'], string>> = {
   failed: '✕ Failed',
   'expected-failure': 'Failed as expected',
   incomplete: 'Incomplete',
-}
-
-/** Names a failure in a few words. */
-export function formatFailureTitle({ kind, name, location }: RunFailure): string {
-  const where = location === null ? '' : ` on line ${location.line}`
-  switch (kind) {
-    case 'expectation':
-      return `${location === null ? 'An' : 'The'} assertion${where} fails`
-    case 'step':
-      return `${location === null ? 'A' : 'The'} step${where} fails`
-    case 'test':
-      return `The test fails${where}`
-    case 'invariant':
-      return `The invariant ${name} is violated`
-    case 'property':
-      return `The property "${name}" is violated`
-    case 'narration':
-      return `Narration ${name} never happens`
-    case 'system':
-      return name === 'exit' ? 'etcd exits' : 'The cluster does not run'
-    case 'warning':
-      return 'A warning fails the strict run'
-    case 'limit':
-      return 'The run reaches a limit'
-  }
 }
 
 /** Shows a failure's message, its expected and received values, and its source line. */
@@ -95,11 +71,12 @@ function openDetails(): void {
   isDockOpen.value = true
 }
 
-/** Replaces the caption in the frame in which a failure occurs. */
-export function FailureCaption({ failure }: { failure: ShownFailure }) {
+/** Replaces the caption in the frame in which a failure occurs. `before` says what else happens there. */
+export function FailureCaption({ failure, before }: { failure: ShownFailure; before: string }) {
   return (
     <div>
       <p class="caption long" data-testid="caption">
+        {before && `${before} `}
         <span class="bad">✕</span> {formatFailureTitle(failure)}.
       </p>
       <p class="note failure-note">{formatCause(failure).split('\n', 1)}</p>

@@ -2,7 +2,8 @@ import { computed, signal } from '@preact/signals'
 import { formatCount } from '../../../base/text/format-count.ts'
 import type { Report, ReportedFailure, ReportedScenario } from '../embedded.ts'
 import { currentRun, embedded, isEdited, runSpec } from '../state.ts'
-import { FailureFacts, formatFailureTitle } from './failure-view.tsx'
+import { formatFailureTitle } from './failure-title.ts'
+import { FailureFacts } from './failure-view.tsx'
 
 /** Whether the list of results is shown in place of the playground. */
 export const isReportShown = signal(embedded.report !== undefined && location.hash.length <= 1)

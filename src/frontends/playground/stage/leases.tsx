@@ -1,9 +1,9 @@
-import { nameLease } from '../../../analysis/render/lease-changes.ts'
+import { listLeaseLabels } from '../../../analysis/render/lease-owners.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { ObservedLease } from '../../../world/raft-history.ts'
 import { formatTtl } from '../dock/registry-card.tsx'
 import type { Size } from '../size.ts'
-import { currentFrame } from '../state.ts'
+import { currentFrame, playback } from '../state.ts'
 import { MAX_LEASES } from './picture/choose-leases.ts'
 import { truncate } from './raft/layout.ts'
 import { members } from './raft/state.ts'
@@ -14,6 +14,10 @@ export function formatLeaseTtl({ expiresAt }: ObservedLease, now: SimTime): stri
   return expiresAt <= now ? 'expired' : formatTtl(expiresAt - now)
 }
 
+/** Returns the labels of a lease, longest first. */
+export const labelLease = (lease: ObservedLease) =>
+  listLeaseLabels(lease, playback.value.raft?.leaseOwners[lease.id])
+
 /** Lists the leader's leases that expire first, at the foot of a view of the whole state. */
 export function LeaseLine({ width, height }: Size) {
   const { t } = currentFrame.value
@@ -22,7 +26,7 @@ export function LeaseLine({ width, height }: Size) {
       .filter(({ expiresAt }) => expiresAt !== null)
       .toSorted((a, b) => (a.expiresAt ?? 0) - (b.expiresAt ?? 0))
       .slice(0, MAX_LEASES)
-      .map((lease) => `${nameLease(lease.id, lease.keys)} ${formatLeaseTtl(lease, t)}`)
+      .map((lease) => `${labelLease(lease)[0]} ${formatLeaseTtl(lease, t)}`)
     const more = leaseCount > MAX_LEASES ? `; +${leaseCount - MAX_LEASES} more` : ''
     return counted.length === 0 ? [] : `Leases on ${name}: ${counted.join('; ')}${more}`
   })

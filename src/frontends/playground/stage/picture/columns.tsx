@@ -8,7 +8,7 @@ import { formatCount } from '../../../../base/text/format-count.ts'
 import { seconds } from '../../../../base/time.ts'
 import type { ObservedMember } from '../../../../world/raft-history.ts'
 import { cursor, playback } from '../../state.ts'
-import { formatLeaseTtl } from '../leases.tsx'
+import { formatLeaseTtl, labelLease } from '../leases.tsx'
 import { truncate } from '../raft/layout.ts'
 import { LogEntry } from '../raft/log-entry.tsx'
 import { ElectionTimer } from '../raft/member.tsx'
@@ -187,14 +187,16 @@ function MemberList({ layout: { top, cell }, name, member }: MemberProps) {
   )
 }
 
-/** Draws each lease with its keys and its remaining time. One that has just ended is crossed out. */
+/** Draws each lease with its owner or its keys, and its remaining time. One that has just ended is crossed out. */
 function Leases({ layout: { top, cell }, content: { leases, frame }, name }: ColumnProps) {
   const width = Math.min(280, cell - 16)
   const { shown = [], omitted = 0 } = leases.get(name) ?? {}
   return (
     <>
       {shown.map((lease, position) => {
-        const { id, keys, hasEnded, expiresAt } = lease
+        const { id, hasEnded, expiresAt } = lease
+        const labels = labelLease(lease)
+        const label = labels.find(({ length }) => length * CHAR <= width - 8) ?? labels.at(-1) ?? ''
         const ttl = hasEnded ? 'lease ended' : formatLeaseTtl(lease, frame.t)
         return (
           <g
@@ -205,7 +207,7 @@ function Leases({ layout: { top, cell }, content: { leases, frame }, name }: Col
           >
             <rect x={-width / 2} width={width} height={LEASE - 8} rx="8" />
             <text class={hasEnded ? 'code expired' : 'code'} y="25">
-              {truncate(keys.join(', ') || `lease ${id}`, width - 8, CHAR)}
+              {truncate(label, width - 8, CHAR)}
             </text>
             <text
               class={hasEnded || expiresAt === null ? 'small quiet' : 'role'}

@@ -192,9 +192,9 @@ export function Requests({ layout, content: { requests } }: PartProps) {
   const share = room / requests.length
   return (
     <>
-      {ordered.map(({ id, request, via, state }, place) => {
+      {ordered.map(({ id, request, sender, via, state }, place) => {
         const lines = [
-          `a client ${request.replace(/^((?:etcdctl|curl) .*?)(?: --.*)?$/, 'runs $1')}`,
+          `${sender} ${request.replace(/^((?:etcdctl|curl) .*?)(?: --.*)?$/, 'runs $1')}`,
           `${OPERATION_MARKS[state.kind]} ${state.text}`,
         ]
         const longest = Math.max(...lines.map(({ length }) => length))
@@ -213,7 +213,7 @@ export function Requests({ layout, content: { requests } }: PartProps) {
                 {...(position > 0 && squeeze(line, width - 16, CHAR + 1))}
               >
                 {truncate(
-                  line.length * CHAR > width ? line.replace('a client ', '') : line,
+                  line.length * CHAR > width ? line.replace(/^a client (on \S+ )?/, '') : line,
                   width,
                   CHAR - 1,
                 )}
