@@ -21,7 +21,7 @@ describe('faults', () => {
     '{ at: 8s, pause: m1, duration: 2s }, { at: 9s, pause: m1, duration: 3s }',
     '{ at: 8s, delay: { from: m1, to: m2, by: 1s } }, { at: 9s, delay: { from: m1, to: m2, by: 1s } }',
     '{ at: 8s, crash: m1 }, { at: 9s, crash: { machine: m1, disk: wiped } }',
-    '{ when: { kind: raft.became-leader }, reboot: m1 }, { at: 9s, kill: m2 }',
+    '{ at: 1s, when: { kind: raft.became-leader }, reboot: m1 }, { at: 9s, kill: m2 }',
   ])('have a caption: %s', (steps) => {
     expect(checkCaptions(toSpec(steps))).toMatchObject({ omitted: [] })
   })
@@ -53,11 +53,12 @@ describe('a workload', () => {
   })
 
   test('has a caption for the request that a failure names', () => {
-    const { playback } = playValid({
-      bugs: ['local-leader-read'],
-      edits: { scenario: `PLACEHOLDER` },
-    })
-    expect(playback).toBeDefined()
+    const texts = captionsOf('{ at: 8s, workload: { for: 2s } }', 'bugs: [read-without-index]')
+    const failure = texts.findIndex((text) => text.includes('raft-quorum was violated'))
+
+    expect(texts.slice(0, failure + 1).join(' ')).toMatch(
+      /random requests for 2s\. A client reads \S+, and waits\. Invariant raft-quorum/,
+    )
   })
 })
 
@@ -74,7 +75,7 @@ describe('locks', () => {
   const LOCKS = `{ at: 8s, etcdctl: { run: lock report, from: alice } },
     { at: 9s, etcdctl: { run: lock report, from: bob } },
     { at: 10s, etcdctl: { run: lease grant 60, from: bob } },
-    { at: 11s, put: { key: /job, value: x, ttl: 60s, from: alice } }`
+    { at: 11s, put: { key: /job, value: x, ttl: 60, from: alice } }`
 
   test('have cards and requests that name their hosts', () => {
     const { raft } = playValid(toSpec(LOCKS, 'hosts: [alice, bob]')).playback

@@ -109,10 +109,11 @@ export const isEssential = ({
   isOfCluster ||
   mayChangeMembers
 
-/** The IDs of some requests and leases. */
+/** The IDs of the requests and leases that the failures of a run name, and the time of its first failure. */
 export interface Evidence {
   readonly requests: ReadonlySet<string>
   readonly leases: ReadonlySet<string>
+  readonly failedAt: SimTime
 }
 
 interface ScanState {
@@ -162,7 +163,7 @@ export function findKeyEvents(
   events: Iterable<TraceRecord>,
   machines: ReadonlySet<string>,
   history = readClusterHistory(),
-  evidence: Evidence = { requests: new Set(), leases: new Set() },
+  evidence: Evidence = { requests: new Set(), leases: new Set(), failedAt: NEVER },
 ): readonly KeyEvent[] {
   const keyEvents: KeyEvent[] = []
   const state: ScanState = {
@@ -205,6 +206,12 @@ export function findKeyEvents(
     const lease = leaseChanges.get(seq)
     if (lease !== undefined && lease.kind !== 'lease.granted')
       keyEvents.push({ ...own, text: lease.sentence, shownAs: 'step', part })
+    // The result of such a request would be described only after the failure that it causes.
+    const endedAt = state.outcomes.get(id)?.endedAt ?? NEVER
+    if (isEvidence && event.kind === 'client.requested' && endedAt > evidence.failedAt) {
+      const text = `A client ${formatCall(describeClientCall(event, state.isV04), '')}, and waits.`
+      keyEvents.push({ ...own, text, shownAs: 'step', part })
+    }
     const isResult = /^(client\.(responded|failed)|etcdctl\.(output|exited))$/.test(event.kind)
     const isServicePower = isDiscoveryHost(machine) && event.kind.startsWith('machine.')
     if (machine !== null && !machines.has(machine) && !isResult && !isServicePower) continue
@@ -256,10 +263,7 @@ function listInitiallyOn(events: Iterable<TraceRecord>): readonly string[] {
 const POWER_EVENTS = /^machine\.(powered-o(n|ff)|crashed|paused)$|^process\.started$/
 
 /** Returns the requests that the workloads of a run have sent, and the leases that those were granted. */
-function findWorkloadTraffic(
-  events: Iterable<TraceRecord>,
-  outcomes: ScanState['outcomes'],
-): Evidence {
+function findWorkloadTraffic(events: Iterable<TraceRecord>, outcomes: ScanState['outcomes']) {
   const [requests, leases] = [new Set<string>(), new Set<string>()]
   for (const { event } of events) {
     if (event.kind === 'action.applied' && event.action.kind === 'workload') {

@@ -13,7 +13,7 @@
 
 import { hostOf } from '../../../base/address.ts'
 import { summarizeJsonLogLine } from '../../../base/text/log-line.ts'
-import type { SimTime } from '../../../base/time.ts'
+import { NEVER, type SimTime } from '../../../base/time.ts'
 import { isEtcdExecutable } from '../../../base/version.ts'
 import type { ObservedMessage, RaftHistory } from '../../../world/raft-history.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
@@ -233,11 +233,21 @@ function collectEvidence(
   { failures = [], violations }: PlaybackSource,
 ): Evidence {
   const data = [...failures, ...violations].flatMap((one) => one.data ?? [])
-  const causes = new Set(violations.flatMap((one) => one.causes))
-  const shown = events.flatMap((one) => (causes.has(one.seq) ? (requestIdOf(one) ?? []) : []))
+  // An HTTP message does not contain the ID of its request, but the event that has caused it does.
+  const findRequest = (seq: number): string | [] => {
+    const record = events.find((one) => one.seq === seq)
+    if (record === undefined) return []
+    return record.event.kind.startsWith('http.')
+      ? findRequest(record.cause)
+      : (requestIdOf(record) ?? [])
+  }
+  const shown = failures
+    .flatMap(({ seq }) => violations.find((one) => one.seq === seq)?.causes ?? [])
+    .flatMap(findRequest)
   return {
     requests: new Set([...data.flatMap(({ requests = [] }) => requests), ...shown]),
     leases: new Set(data.flatMap(({ lease }) => lease ?? [])),
+    failedAt: failures[0]?.at ?? NEVER,
   }
 }
 

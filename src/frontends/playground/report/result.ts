@@ -61,7 +61,8 @@ export const toCaptionedFailures = (
 ): readonly CaptionedFailure[] =>
   failures.map((failure) => {
     const { kind, name, at, seq } = failure
-    const text = `${formatFailureTitle(failure)}. ${formatCause(failure).split('\n', 1)}`
+    const [cause = ''] = formatCause(failure).split('\n', 1)
+    const text = kind === 'invariant' ? cause : `${formatFailureTitle(failure)}. ${cause}`
     const result = expectations.find((one) => !one.holds && one.expectation.text === name)
     return { at, seq, text, data: kind === 'step' ? { requests: [name] } : result?.data }
   })
