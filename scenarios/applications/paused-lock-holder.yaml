@@ -76,7 +76,7 @@ narration:
     when: { kind: machine.resumed, machine: A }
     show: [requests, { value: /report }]
     clauses:
-      - { text: B's update is overwritten, when: { kind: etcdctl.exited, id: a-writes } }
+      - { text: B's update is overwritten, when: { kind: etcdctl.exited, id: lost } }
   - step: 5
     text: The sequence repeats, but now each write is a transaction that checks that the writer's lock key still exists. This is called fencing.
     when: { kind: action.applied, action.id: a2 }

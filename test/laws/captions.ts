@@ -38,7 +38,7 @@ const WORDS: Partial<Record<Action['kind'], RegExp>> = {
   pause: /is paused|when a pause/,
   'pause-program': /is paused/,
   'clock-skew': /clock/i,
-  reboot: /reboot/,
+  reboot: /reboot/i,
   upgrade: /is installed/,
   kill: /is killed/,
   expire: /revoked|compacted|expire/,

@@ -35,7 +35,7 @@ test('says that a write succeeds once the partition has healed', () => {
   )
 })
 
-test('does not caption actions that have no effect, and finds no difference', () => {
+test('captions the faults that have no effect but not the recoveries, and finds no difference', () => {
   const run = whatIf(
     'stale-token',
     { at: '10s', heal: true },
@@ -45,7 +45,8 @@ test('does not caption actions that have no effect, and finds no difference', ()
   )
   const captions = captionsOf(run).join(' ')
 
-  expect(captions).not.toMatch(/heal|m1 is powered on|wiped/)
+  expect(captions).not.toMatch(/heal|m1 is powered on/)
+  expect(captions).toContain('m2 is already powered off when a crash is injected.')
   expect(captions.match(/m2 loses power/g)).toHaveLength(1)
   expect(run.differences?.[0]).toBe(NO_DIFFERENCE)
   expect(run.differences?.join()).toMatch(/The step at 11s \([^)]*m1\) had no effect, because m1/)
