@@ -69,6 +69,6 @@ narration:
   - step: 5
     text: When the partition heals, A requests the lock again and waits behind B.
     when: { kind: action.applied, action.kind: heal }
-    show: [requests, ttls]
+    show: [requests, ttls, terms]
 takeaway: Stop working before your lease can expire. Do not wait for a notification.
 duration: 35s

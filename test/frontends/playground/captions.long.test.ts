@@ -1,7 +1,10 @@
 import { describe, expect, test } from 'vitest'
 import { listLeaseLabels } from '../../../src/analysis/render/lease-owners.ts'
+import { mergeKeyEvents } from '../../../src/analysis/render/playback/captions.ts'
 import { frameIndexOfPoint } from '../../../src/analysis/render/playback/frames.ts'
+import { findKeyEvents } from '../../../src/analysis/render/playback/key-events.ts'
 import { buildScenario } from '../../../src/frontends/playground/build-scenario.ts'
+import type { TraceRecord } from '../../../src/world/trace-record.ts'
 import { checkCaptions } from '../../laws/captions.ts'
 import { etcdsim, writeTempFile } from '../cli/run-cli.ts'
 import { FAILING_SCENARIO, LIBRARY, playValid, specOf } from './library.ts'
@@ -30,6 +33,27 @@ describe('faults', () => {
     const steps = '{ at: 8s, crash: alice }'
 
     expect(captionsOf(steps, 'hosts: [alice]')).toContain('alice loses power.')
+  })
+
+  test('say which call of an application they interrupt', () => {
+    const event = { kind: 'app.responded', to: 'm1', method: '', path: '', type: 'unary' } as const
+    const actions = [
+      { kind: 'app-call', from: 'worker', event },
+      { kind: 'half-open', host: 'worker' },
+    ] as const
+    const events = actions.map(
+      (action, t): TraceRecord => ({
+        seq: t + 1,
+        t,
+        machine: null,
+        cause: 0,
+        event: { kind: 'action.applied', action },
+      }),
+    )
+
+    expect(mergeKeyEvents(findKeyEvents(events, new Set())).map(({ text }) => text)).toEqual([
+      'A response of m1 has not yet reached the application on worker. The connections of worker become half-open.',
+    ])
   })
 
   test('do not end while another one prolongs them', () => {
@@ -119,8 +143,8 @@ describe('walk', () => {
     (await etcdsim('walk', writeTempFile('a.yaml', toSpec(steps).edits.scenario))).out
 
   test.each([
-    ['stop', 'told to shut down'],
-    ['reboot', 'told to reboot'],
+    ['stop', 'shuts down'],
+    ['reboot', 'reboots'],
   ])('has a row at a %s, before the leader hands over', async (step, row) => {
     expect(await walk(`{ at: 10s, ${step}: leader }`)).toMatch(new RegExp(`${row}.*LEADER`, 's'))
   })

@@ -17,10 +17,12 @@ import {
   hasProperty,
   isByOperator,
   isFault,
+  isHarmful,
   isPowerCut,
   isRequestAction,
   type RequestAction,
 } from '../../../world/actions/action-properties.ts'
+import type { AppCallEvent } from '../../../world/app-call.ts'
 import { DISCOVERY_HOST, DISCOVERY_HOSTS, isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
@@ -149,6 +151,8 @@ interface ScanState {
   /** When each machine last lost its power. */
   readonly offSince: Map<string, SimTime>
   isV04: boolean
+  /** The latest call of an application, until a fault has followed it. */
+  call?: { readonly t: SimTime; readonly host: string; readonly event: AppCallEvent } | undefined
 }
 
 /**
@@ -212,6 +216,8 @@ export function findKeyEvents(
       const text = `A client ${formatCall(describeClientCall(event, state.isV04), '')}, and waits.`
       keyEvents.push({ ...own, text, shownAs: 'step', part })
     }
+    const call = describeInterruptedCall(state, recorded)
+    if (call !== undefined) keyEvents.push({ ...own, text: call, shownAs: 'step', part })
     const isResult = /^(client\.(responded|failed)|etcdctl\.(output|exited))$/.test(event.kind)
     const isServicePower = isDiscoveryHost(machine) && event.kind.startsWith('machine.')
     if (machine !== null && !machines.has(machine) && !isResult && !isServicePower) continue
@@ -249,6 +255,21 @@ export function findKeyEvents(
   keyEvents.push(...findExpiries([...events], history))
   keyEvents.push(...findClusterEvents([...events], history, machines, state.moves))
   return keyEvents.sort((a, b) => a.seq - b.seq)
+}
+
+/**
+ * Describes the call of an application at which a trigger injects a fault, in the next microsecond. The
+ * result of its request does not show that the fault can still keep the response from the application.
+ */
+function describeInterruptedCall(state: ScanState, { t, event }: TraceRecord): string | undefined {
+  if (event.kind !== 'action.applied') return undefined
+  const [{ action }, { call }] = [event, state]
+  if (action.kind === 'app-call') state.call = { t, host: action.from, event: action.event }
+  if (call === undefined || t > call.t + 1 || !isHarmful(action)) return undefined
+  state.call = undefined
+  return call.event.kind === 'app.responded'
+    ? `A response of ${call.event.to} has not yet reached the application on ${call.host}.`
+    : `A request of the application on ${call.host} has just reached ${call.event.to}.`
 }
 
 /** Lists the machines that have power from the start, such as a bare one. They have no event for that. */

@@ -369,10 +369,7 @@ function toRow(state: RowState, recorded: TraceRecord): WalkRow | undefined {
         (event.action.kind === 'stop' || event.action.kind === 'reboot') &&
         !('lastsForever' in event.action)
       ) {
-        const label: Label =
-          event.action.kind === 'stop'
-            ? ['told to shut down', 'shuts down']
-            : ['told to reboot', 'reboots']
+        const label: Label = [event.action.kind === 'stop' ? 'shuts down' : 'reboots']
         return { kind: 'marker', t, actor: event.action.machine, sign: '·', label, style: 'plain' }
       }
       // The lane shows when a fault starts, but not that it will never end.
