@@ -93,6 +93,8 @@ module.exports = {
           '^src/sim/host/disk(-steps)?\\.ts$',
           // The names of the requests to the discovery service, and of those for a lock.
           '^src/etcd/shared/(discovery-event|lock-purpose)\\.ts$',
+          // The IDs of a workload's requests.
+          '^src/etcd/workload/config\\.ts$',
           // The parsers of etcdctl's arguments and input, which the trace records as they were written.
           '^src/etcd/etcdctl/(command-line|id-variables|txn)\\.ts$',
           // The parser of HTTP requests, for the same reason.

@@ -50,8 +50,6 @@ export interface SceneHistory {
   readonly roles: Readonly<Record<number, RoleSample>>
 }
 
-export const NO_SCENES: SceneHistory = { registries: [], roles: {} }
-
 /** The frequent events with which a member serves a request. A change of its role has others too. */
 const REQUEST_KINDS: ReadonlySet<string> = new Set<TraceRecord['event']['kind']>([
   'http.responded',

@@ -113,7 +113,7 @@ export function listChangedOperations(
 
 /** The name of a member alone would read as if etcd sent the request. */
 function nameSender(host: PlaybackMachine | undefined, via: string): string {
-  if (host?.client !== undefined) return host.name
+  if (host?.isClient) return host.name
   return host === undefined || host.name === via ? 'a client' : `a client on ${host.name}`
 }
 

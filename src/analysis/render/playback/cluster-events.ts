@@ -9,7 +9,7 @@ import type { SimTime } from '../../../base/time.ts'
 import type { Outage } from '../../../world/availability.ts'
 import type { Configuration } from '../../../world/configuration.ts'
 import type { Following } from '../../../world/membership.ts'
-import { NO_SCENES, type SceneHistory } from '../../../world/scene-observer.ts'
+import type { SceneHistory } from '../../../world/scene-observer.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { SimulatedWorld } from '../../../world/world.ts'
 import { areApart, type ClusterChange } from './raft-logs.ts'
@@ -28,7 +28,8 @@ export const readClusterHistory = (
   configurations: world?.membership.history ?? [],
   outages: world?.availability.outages ?? [],
   followings: world?.membership.followings ?? [],
-  ...(world?.scenes ?? NO_SCENES),
+  registries: world?.scenes.registries ?? [],
+  roles: world?.scenes.roles ?? {},
 })
 
 interface Change {

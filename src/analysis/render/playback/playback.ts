@@ -1,10 +1,10 @@
 // Converts a trace into the data that the playground animates. `createPlayback` returns a
 // `Playback`: frames, captioned steps, one timeline lane per machine, journal lines and violations.
 //
-// `scene.ts` folds events into the visible state, using `messages.ts`, `partitions.ts` and
-// the roles and the registry that a `SceneObserver` has read from the world. `frames.ts` groups those states into frames, and `steps.ts` the frames into
-// steps. `captions.ts` takes captions from the scenario's narration, or from `key-events.ts` once
-// the user has changed the run.
+// `scene.ts` folds events into the visible state, using `messages.ts`, `partitions.ts`, and the
+// roles and the registry that a `SceneObserver` has read from the world. `frames.ts` groups those
+// states into frames, and `steps.ts` the frames into steps. `captions.ts` takes captions from the
+// scenario's narration, or from `key-events.ts` once the user has changed the run.
 //
 // If a `RaftObserver` recorded the run, `raft-frames.ts` adds frames for the Raft activity, and
 // `client-operations.ts` prepares the rest of the Raft view. `raft-state.ts` looks

@@ -3,12 +3,11 @@ import { readCommand } from '../../../etcd/etcdctl/command-line.ts'
 import type { EtcdctlEvent } from '../../../etcd/etcdctl/event.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
-import {
-  NO_SCENES,
-  type Registry,
-  type RegistrySample,
-  type RoleSample,
-  type SceneHistory,
+import type {
+  Registry,
+  RegistrySample,
+  RoleSample,
+  SceneHistory,
 } from '../../../world/scene-observer.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { Learners } from '../../health/learners.ts'
@@ -120,7 +119,7 @@ export class SceneBuilder {
   /** The statuses to show before and after a lock or election is won, by etcdctl command ID. */
   private readonly lockStatuses = new Map<string, readonly [string, string]>()
 
-  constructor(machines: readonly PlaybackMachine[], { registries, roles } = NO_SCENES) {
+  constructor(machines: readonly PlaybackMachine[], { registries, roles }: SceneHistory) {
     this.roles = roles
     this.messages = new MessageTracker(machines)
     this.machines = machines

@@ -123,8 +123,8 @@ export class ReplicationRows {
   }
 
   /**
-   * Adds a member to a machine's member list or updates it, or removes it if `host` is null. Several changes at
-   * one instant get one row, with the resulting list.
+   * Adds a member to a machine's member list or updates it, or removes it if `host` is null.
+   * Several changes at one instant get one row, with the resulting list.
    */
   private changeRows(
     recorded: TraceRecord,
