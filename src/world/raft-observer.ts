@@ -238,7 +238,8 @@ export class RaftObserver implements CoreObserver {
 
   private record(machine: string, state: Omit<ObservedMember, 't' | 'seq'>): void {
     const changes = this.changes.get(machine) ?? []
-    changes.push({ ...state, t: this.core.now, seq: this.core.seq })
+    // All events of one input share its state, because the world has none in between.
+    changes.push({ ...state, t: this.core.now, seq: Math.min(this.seq + 1, this.core.seq) })
     this.changes.set(machine, changes)
     this.records += 1
   }

@@ -41,7 +41,7 @@ const WORDS: Partial<Record<Action['kind'], RegExp>> = {
   reboot: /reboot/i,
   upgrade: /is installed/,
   kill: /is killed/,
-  expire: /revoked|compacted|expire/,
+  expire: /compacted|expire/,
   'slow-disk': /increases by/,
   'full-disk': /is full/,
   wipe: /wiped|empty at its next start|loses its \w+ files/,

@@ -159,6 +159,31 @@ duration: 16s`
   }
 })
 
+test.each([
+  ['hold: { from: m1, to: "*" }', 'is still active: packets from m1 to all other hosts are held'],
+  ['full-disk: m1', 'is still active: the disk of m1 is full'],
+  ['discovery: refusing', 'keeps it unavailable'],
+])('%s does not heal while a second one lasts', async (fault, words) => {
+  const scenario = `cluster: { size: 3, bootstrap: discovery }
+steps: [{ at: 10s, ${fault}, duration: 2s }, { at: 11s, ${fault}, duration: 6s }]
+duration: 13s`
+  const captions = check(scenario).run.playback.stops.map(({ text }) => text)
+
+  for (const text of [captions.join(' '), await walk(scenario)]) {
+    expect(text).toContain(`ends, but another ${words}`)
+    expect(text).not.toMatch(/healed|available again/i)
+  }
+})
+
+test('a revoked lease is gone at the caption of its revocation', () => {
+  const { stops, frames, raft } = check(`cluster: 1
+steps: [{ at: 8s, etcdctl: lease grant 60, as: l }, { at: 10s, etcdctl: lease revoke $l }]
+duration: 11s`).run.playback
+  const { last = 0 } = stops.find(({ text }) => text.startsWith('m1 revokes')) ?? {}
+
+  expect(membersAt(raft, frames[last]).get('m1')?.leases).toEqual([])
+})
+
 describe('the law rejects a picture with a false', () => {
   type Forgery = (run: PlaygroundRun, frame: Frame) => void
   const inFrame =

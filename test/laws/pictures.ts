@@ -4,7 +4,7 @@
 // entry of `FACTS` then states one fact twice: as the page draws it, and as the world has it.
 //
 // These are the exceptions, and docs/reference/playground.md lists the same ones:
-// - A caption that rests between two events of one microsecond is checked after the last of them.
+// - A caption that rests between two steps of one microsecond is checked after the last of them.
 // - Without the Raft view's recording, there are no clusters, members, quorum, logs, values or leases.
 //   A view-only trace has no world to compare with.
 // - Of the faults of the network, only partitions are drawn. The quorum takes the others into account.
@@ -12,6 +12,7 @@
 //   is the last one that the service had.
 // - A member list is the committed one, and so is the role of a learner. A member that lags behind may
 //   not know of them yet.
+// - A stopped member whose disk has been restored is drawn without a log.
 
 import type { Frame } from '../../src/analysis/render/playback/frames.ts'
 import { findPartitionBetween } from '../../src/analysis/render/playback/partitions.ts'
@@ -289,6 +290,15 @@ const FACTS = {
 
 export type FactName = keyof typeof FACTS
 
+/** Whether a step, or the end of a fault, follows a frame within its microsecond. */
+const precedesFault = ({ trace }: Simulation, frame: Frame): boolean =>
+  [...trace.unrepeated()].some(
+    ({ t, seq, event }) =>
+      t === frame.t &&
+      seq > frame.seq &&
+      (event.kind === 'action.applied' || event.kind === 'fault.healed'),
+  )
+
 /** Returns the times at which a caption rests. */
 const listRests = ({ playback: { stops, frames } }: PlaygroundRun) =>
   stops.flatMap(({ last }) => frames[last]?.t ?? [])
@@ -305,11 +315,14 @@ export function findFalseStatements(
 ): readonly string[] {
   const simulation = Simulation.start(buildScenario(spec, LIBRARY))
   const names = run.machines.map(({ name }) => name)
-  const lastFrames = new Map(run.playback.frames.map((frame) => [frame.t, frame]))
+  const { frames, stops } = run.playback
+  const resting = stops.flatMap(({ last }) => frames[last] ?? [])
+  const lastFrames = new Map(frames.map((frame) => [frame.t, frame]))
   return [...new Set(times)].flatMap((t) => {
-    const frame = lastFrames.get(t)
+    simulation.runUntil(t)
+    const rest = resting.findLast((one) => one.t === t)
+    const frame = rest && !precedesFault(simulation, rest) ? rest : lastFrames.get(t)
     if (frame === undefined) return []
-    simulation.runUntil(frame.t)
     const members = simulation
       .members()
       .filter(({ view }) => RAFT_ROLES.includes(view.role) && !view.isRaftStopped)

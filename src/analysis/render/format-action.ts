@@ -66,7 +66,7 @@ const FAULTS: { readonly [K in Fault['kind']]: ActionFormat<Of<K>> } = {
     format({ from, method, path, nth, effect }) {
       const request =
         method === undefined && path === '*' ? 'any request' : `${method ?? '*'} ${path}`
-      return `response ${nth} to ${request} from ${from} is ${effect.kind}`
+      return `response ${nth} to ${request} from ${from} is ${effect.kind}${effect.kind === 'delayed' ? ` by ${formatElapsed(effect.byUs)}` : ''}`
     },
   },
   'idle-drop': {
@@ -117,7 +117,7 @@ const OTHER_ACTIONS: {
     shows: 'note',
     format({ target }) {
       if (target.kind === 'lease')
-        return `${target.nth ? `lease ${target.nth}` : 'the lease'} of "${decodeUtf8(target.prefix)}" is revoked`
+        return `${target.nth ? `lease ${target.nth}` : 'the lease'} of "${decodeUtf8(target.prefix)}" is made to expire`
       if (target.kind === 'discovery-history') return "the discovery service's history is compacted"
       return target.kind === 'history' ? 'the history is compacted' : 'the auth tokens expire'
     },
@@ -254,9 +254,12 @@ function formatEnd(fault: Fault): string {
     case 'partition-oneway':
       return `the one-way partition from ${fault.from} to ${fault.to} heals`
     default:
-      return `healed: ${FORMATS[fault.kind].format(fault as never)}`
+      return `healed: ${formatFault(fault)}`
   }
 }
+
+/** Formats the effect of a fault, without its duration or ID. */
+export const formatFault = (fault: Fault): string => FORMATS[fault.kind].format(fault as never)
 
 /**
  * Returns true if a walkthrough shows the action as a full-width row. Power, clock and client

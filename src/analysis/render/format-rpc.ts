@@ -160,6 +160,10 @@ export function summarizeRpcResponse(
   }
   const isMissing = rpc === 'Range' || (rpc === 'DeleteRange' && deleted === undefined)
   if (isMissing) return { isFailure: false, text: 'key not found' }
+  if (rpc === 'Lock' && result.key !== undefined)
+    return { isFailure: false, text: `granted as ${decodeName(result.key)}` }
+  if (rpc === 'LeaseKeepAlive' && grpcPreview?.messages.length && !result.ttl)
+    return { isFailure: false, text: 'lease not found' }
   return {
     isFailure: false,
     text: rpc === 'Txn' && succeeded !== true ? formatFailedCompare(context) : '',

@@ -136,6 +136,10 @@ export function concludeRpcResponse(method: MethodName, response: object): Succe
       const { succeeded }: MessageInit<'TxnResponse'> = response
       return succeeded ? { kind } : { kind, unmet: 'compare' }
     }
+    case 'etcdserverpb.Lease/LeaseKeepAlive': {
+      const { ttl }: MessageInit<'LeaseKeepAliveResponse'> = response
+      return ttl ? { kind } : { kind, unmet: 'lease' }
+    }
     case 'etcdserverpb.Cluster/MemberList': {
       const { members: listed = [] }: MessageInit<'MembersResponse'> = response
       const members = listed.map(({ name = '', peerUrls = [], isLearner = false }) => ({

@@ -27,7 +27,7 @@ test('a walkthrough shows a learner until its promotion, and the promotion once'
 test('the playground shows a learner until its promotion', () => {
   const machines = ['m1', 'm2'].map((name, index) => ({ name, ip: `10.10.10.${index + 1}` }))
   const statusAt = (seconds: number) => {
-    const builder = new SceneBuilder(machines)
+    const builder = new SceneBuilder(machines, { registries: [], roles: {} })
     const records = [...run.trace].filter(({ t }) => t <= seconds * 1e6)
     return records.reduce(
       (scene, record) => builder.next(scene, record),

@@ -69,6 +69,27 @@ describe('faults', () => {
   })
 })
 
+test.each([
+  [
+    '{ at: 8s, delay-response: { from: operator, by: 1s }, duration: 4s }',
+    'is delayed by 1s for 4s.',
+  ],
+  ['{ at: 8s, kill: { machine: m1, signal: SIGTERM } }', 'etcd is killed on m1 with SIGTERM.'],
+  ['{ at: 8s, replace-member: m1, duration: 5s }', 'm1 may join again.'],
+  ['{ at: 8s, put: { key: /a, value: b, from: alice } }', 'A client on alice writes /a: b.'],
+  [
+    `{ at: 8s, backup-disk: m3 }, { at: 9s, put: { key: /a, value: b } },
+    { at: 12s, crash: m3, duration: 2s }, { at: 13s, restore-disk: m3 }`,
+    'etcd on m3 exits (tocommit',
+  ],
+])('the captions of %s say "%s"', (steps, words) => {
+  expect(captionsOf(steps, 'hosts: [alice]').join(' ')).toContain(words)
+})
+
+test('a shutdown has no caption for the second in which only Raft has stopped', () => {
+  expect(captionsOf('{ at: 10s, stop: m3 }').join(' ')).not.toContain('Raft has stopped')
+})
+
 describe('a workload', () => {
   test('has one sentence, and none for its requests or leases', () => {
     expect(captionsOf(BUSY).filter((text) => /client|lease|POST/.test(text))).toEqual([
@@ -112,6 +133,26 @@ describe('locks', () => {
       ['/job of alice', '/job'],
     ])
     expect(raft?.operations.map(({ sender }) => sender)).toEqual(['alice', 'bob', 'bob', 'alice'])
+  })
+
+  test('of applications have captions with the names of their requests', () => {
+    const call = (at: number, name: string, path: string, message: object) =>
+      `{ at: ${at}s, as: ${name}, raw-request: { to: 10.10.10.1:2379, from: m1, method: POST, grpc: true,
+        path: /${path}, body: '${JSON.stringify([message])}' } }`
+    const grant = 'etcdserverpb.Lease/LeaseGrant'
+    const steps = [
+      call(8, 'bob-1', grant, { id: '1', ttl: 3 }),
+      call(8, 'alice-2', grant, { id: '2', ttl: 60 }),
+      call(8.01, 'bob-3', 'v3lockpb.Lock/Lock', { name: 'job', lease: '1' }),
+      call(9, 'alice-4', 'v3lockpb.Lock/Lock', { name: 'job', lease: '2' }),
+      call(15, 'bob-5', 'etcdserverpb.Lease/LeaseKeepAlive', { id: '1' }),
+    ]
+    const { stops, raft } = playValid(toSpec(steps.join(', '))).playback
+
+    expect(stops.map(({ text }) => text).join(' ')).toMatch(
+      /granted as "job\/1" \(bob-3\).*"job\/1" expires.*granted as "job\/2" \(alice-4\).*lease not found \(bob-5\)/,
+    )
+    expect(raft?.operations.at(-1)?.states.at(-1)?.kind).toBe('failed')
   })
 
   test('are said to wait only if they do', () => {

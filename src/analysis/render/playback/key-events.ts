@@ -67,7 +67,7 @@ import {
   readClusterHistory,
 } from './cluster-events.ts'
 import { describeOneWay, isOneWay } from './one-way.ts'
-import { findPartialHeals } from './partitions.ts'
+import { findPartialHeals } from './partial-heals.ts'
 import { areApart, type ClusterChange, findClusterChanges } from './raft-logs.ts'
 
 /** An event that changes the course of a run, with a one-sentence description. */
@@ -82,6 +82,8 @@ export interface KeyEvent {
   readonly role?: 'leader' | 'follower' | 'former-leader'
   /** True for a change of the cluster's members or quorum. */
   readonly isOfCluster?: boolean
+  /** True for an exit of etcd, and for the grant of a lock or of a leadership. */
+  readonly isTurningPoint?: boolean
   /** True for the end of a request that may or may not have changed the members. */
   readonly mayChangeMembers?: boolean
   /**
@@ -98,10 +100,14 @@ export interface KeyEvent {
   readonly shownAs: 'step' | 'cause' | 'both'
 }
 
-/** Returns true if no caption may leave the event out: it has a `part`, or changes the leader, members or quorum. */
+/**
+ * Returns true if no caption may leave the event out: it has a `part`, is a turning point, or changes the
+ * leader, members or quorum.
+ */
 export const isEssential = ({
   role,
   isOfCluster = false,
+  isTurningPoint = false,
   mayChangeMembers = false,
   part,
 }: KeyEvent): boolean =>
@@ -109,6 +115,7 @@ export const isEssential = ({
   role === 'leader' ||
   role === 'former-leader' ||
   isOfCluster ||
+  isTurningPoint ||
   mayChangeMembers
 
 /** The IDs of the requests and leases that the failures of a run name, and the time of its first failure. */
@@ -221,7 +228,7 @@ export function findKeyEvents(
     const isResult = /^(client\.(responded|failed)|etcdctl\.(output|exited))$/.test(event.kind)
     const isServicePower = isDiscoveryHost(machine) && event.kind.startsWith('machine.')
     if (machine !== null && !machines.has(machine) && !isResult && !isServicePower) continue
-    if (event.kind === 'action.applied' && event.action.kind !== 'request') state.emitted.clear()
+    if (event.kind === 'action.applied' && !isHttpTraffic(event.action)) state.emitted.clear()
     if (event.kind === 'action.applied' && isRequestAction(event.action))
       state.sent.set(event.action.id, recorded)
     const latest = state.latest.get(machine)
@@ -249,7 +256,17 @@ export function findKeyEvents(
     const sent = outcome && t - outcome.sentAt < PROMPT_US ? state.sent.get(id) : undefined
     const begin = (event.kind === 'raft.became-leader' ? since : sent) ?? recorded
     const shownAs = chooseUse(event, state)
-    keyEvents.push({ ...own, seq: begin.seq, t: begin.t, text, shownAs, part, ...change, ...doubt })
+    keyEvents.push({
+      ...own,
+      seq: begin.seq,
+      t: begin.t,
+      text: addRequestName(text, outcome),
+      shownAs,
+      part,
+      ...change,
+      ...doubt,
+      isTurningPoint: event.kind === 'process.exited' || isGrant(event, outcome),
+    })
   }
   for (const campaign of state.campaigns.values()) keyEvents.push(toKeyEvent(campaign))
   keyEvents.push(...findExpiries([...events], history))
@@ -558,8 +575,9 @@ function describeMemberEvent(
       return `${machine} becomes a proxy.`
     case 'client.responded':
     case 'client.failed': {
-      const request = state.outcomes.get(event.id)?.http?.event
-      if (request === undefined) return undefined
+      const { action, http } = state.outcomes.get(event.id) ?? {}
+      const request = http?.event
+      if (action === undefined || request === undefined) return undefined
       const call = describeClientCall(request, state.isV04)
       const isResponse = event.kind === 'client.responded'
       const answer = isResponse
@@ -568,7 +586,7 @@ function describeMemberEvent(
       const result = isResponse ? formatCompletedCall(call, event) : formatCall(call, answer)
       return (
         describeLateResult(state, event.id, call, answer) ??
-        `${state.machines.has(machine) ? `Through ${machine}, a` : 'A'} client ${result}${formatDoubt(state, event.id, call)}.`
+        `${state.everMembers.has(machine) ? `Through ${machine}, a client` : nameClient(state, action)} ${call.isQuoted ? 'runs ' : ''}${result}${formatDoubt(state, event.id, call)}.`
       )
     }
     case 'etcdctl.output': {
@@ -576,7 +594,7 @@ function describeMemberEvent(
       if (outcome?.action.kind !== 'etcdctl' || getLifetime(outcome.action) !== 'holding')
         return undefined
       if (t !== outcome.firstOutputAt) return undefined
-      return `${nameCompetitor(outcome.action)} ${formatEtcdctlOutput(describeEtcdctlCall(outcome.action), event)}.`
+      return `${nameClient(state, outcome.action)} ${formatEtcdctlOutput(describeEtcdctlCall(outcome.action), event)}.`
     }
     case 'etcdctl.exited': {
       const action = state.outcomes.get(event.id)?.action
@@ -588,7 +606,7 @@ function describeMemberEvent(
       if (change !== undefined) return `${capitalize(change)} ${formatEnding(concludeExit(event))}.`
       return (
         describeLateResult(state, event.id, call, formatEtcdctlAnswer(call, event)) ??
-        `${nameCompetitor(action)} ${call.isQuoted && !isEndOfHold ? 'runs ' : ''}${result.replace(/\.$/, '')}${formatDoubt(state, event.id, call)}.`
+        `${nameClient(state, action)} ${call.isQuoted && !isEndOfHold ? 'runs ' : ''}${result.replace(/\.$/, '')}${formatDoubt(state, event.id, call)}.`
       )
     }
     default:
@@ -681,7 +699,7 @@ function handleAction(state: ScanState, action: AppliedAction): string | undefin
     state.faults = [...state.faults, action]
   if (action.kind === 'wipe' && action.file === undefined && state.isOn.get(action.machine))
     return `The disk of ${action.machine} will be empty at its next start.`
-  return isShown ? describeAction(isFault(action) ? withoutId(action) : action) : undefined
+  return isShown ? describeAction(state, isFault(action) ? withoutId(action) : action) : undefined
 }
 
 /** Whether an action changes anything by itself. A request does so only through its result. */
@@ -690,7 +708,29 @@ function hasEffect({ isOn, faults }: ScanState, action: AppliedAction): boolean 
     const isShuttingDown = faults.some((one) => isPowerCut(one) && one.machine === action.machine)
     return isOn.get(action.machine) !== true || isShuttingDown
   }
-  return !['request', 'raw-request', 'send', 'app-call', 'select', 'trigger'].includes(action.kind)
+  return !isHttpTraffic(action) && action.kind !== 'select' && action.kind !== 'trigger'
+}
+
+const isHttpTraffic = ({ kind }: AppliedAction): boolean =>
+  ['request', 'raw-request', 'send', 'app-call'].includes(kind)
+
+/**
+ * The request of an application is recorded on the member that receives it, so only its name tells
+ * which application has sent it.
+ */
+const addRequestName = (sentence: string, outcome: RequestOutcome | undefined): string =>
+  outcome?.action.kind === 'raw-request'
+    ? `${sentence.slice(0, -1)} (${outcome.action.id}).`
+    : sentence
+
+/** Whether an event that has a caption gives a lock or a leadership to a client. */
+function isGrant({ kind }: TraceRecord['event'], outcome: RequestOutcome | undefined): boolean {
+  if (outcome === undefined) return false
+  if (outcome.action.kind === 'etcdctl') return kind === 'etcdctl.output'
+  const route = routeOf(outcome.action)
+  const rpcs: readonly string[] = ['v3lockpb.Lock/Lock', 'v3electionpb.Election/Campaign']
+  const isQueued = route.kind === 'rpc' && rpcs.includes(route.rpc)
+  return isQueued && concludeRequest(outcome)?.kind === 'succeeded'
 }
 
 /** Whether another active fault keeps the machine of this one powered off, or paused. */
@@ -715,11 +755,15 @@ function describeEnd(state: ScanState, fault: Fault): string {
  */
 const withoutId = ({ id: _, ...fault }: Fault): Fault => fault
 
-/** Clients that compete for a lock or a lease are told apart by their hosts. */
-const nameCompetitor = (action: RequestAction): string =>
-  getLifetime(action) === 'holding' && action.from !== OPERATOR
-    ? `A client on ${action.from}`
-    : 'A client'
+/** Names a client by its host if that is not a member, or if the client competes for a lock or a lease. */
+function nameClient({ machines, everMembers }: ScanState, action: RequestAction): string {
+  const { from } = action
+  const isNamed =
+    getLifetime(action) === 'holding'
+      ? from !== OPERATOR
+      : machines.has(from) && !everMembers.has(from)
+  return isNamed ? `A client on ${from}` : 'A client'
+}
 
 /** Names a host at the start of a sentence. */
 const nameHost = (host: string): string =>
@@ -731,7 +775,9 @@ const describePowerReturn = (machines: readonly string[]): string =>
 function describeHealing(fault: Fault): string {
   if (isPowerCut(fault)) return describePowerReturn([fault.machine])
   if (fault.kind === 'pause') return `${nameHost(fault.machine)} resumes.`
-  if (fault.kind !== 'partition') return toSentence(formatHealedFault(withoutId(fault)))
+  if (fault.kind === 'pause-program') return `The application on ${fault.machine} resumes.`
+  if (fault.kind !== 'partition')
+    return toActionSentence(formatHealedFault(withoutId(fault)), fault)
   const [first = [], second = [], third] = fault.groups
   if (first.length === 1 && second.length > 1 && third === undefined)
     return `The partition of ${first[0]} heals.`
@@ -749,7 +795,7 @@ const DISK_LOSSES = {
 } as const
 
 /** Describes an action as a caption sentence. */
-function describeAction(action: AppliedAction): string {
+function describeAction(state: ScanState, action: AppliedAction): string {
   switch (action.kind) {
     case 'crash':
       return `${nameHost(action.machine)} loses power${formatDurationSuffix(action.durationUs)}${DISK_LOSSES[action.disk]}.`
@@ -780,9 +826,11 @@ function describeAction(action: AppliedAction): string {
     case 'pause':
       return `${nameHost(action.machine)} is paused${formatDurationSuffix(action.durationUs)}.`
     case 'kill':
-      return `${action.program} is killed on ${action.machine}.`
+      return `${action.program} is killed on ${action.machine}${action.signal === 'SIGKILL' ? '' : ` with ${action.signal}`}.`
     case 'start':
       return `${action.program} is started on ${action.machine}.`
+    case 'promote':
+      return `A client asks to promote ${action.machine}.`
     case 'remove-member':
       return `A client asks to remove ${action.machine}.`
     case 'discovery':
@@ -797,28 +845,27 @@ function describeAction(action: AppliedAction): string {
       if (action.groups.length === 2 && first.length === 1) {
         return `${first[0]} is partitioned from the others${formatDurationSuffix(action.durationUs)}.`
       }
-      return `The network is partitioned: ${formatSides(action.groups)}.`
+      return `The network is partitioned${formatDurationSuffix(action.durationUs)}: ${formatSides(action.groups)}.`
     }
     case 'etcdctl': {
       const change = describeMemberRequest(action)
       const { description, value, isQuoted } = describeEtcdctlCall(action)
       const call = `${isQuoted ? 'runs ' : ''}${description}${value && `: ${value}`}`
-      return `${nameCompetitor(action)} ${change === undefined ? call : `sends ${change}`}, and waits.`
+      return `${nameClient(state, action)} ${change === undefined ? call : `sends ${change}`}, and waits.`
     }
-    default: {
-      const phrase = formatAction(action)
-      return startsWithName(phrase, action) ? `${phrase}.` : toSentence(phrase)
-    }
+    default:
+      return toActionSentence(formatAction(action), action)
   }
 }
 
 /**
- * Returns true if a phrase starts with a name that must not be capitalized: "etcd", or a machine or
- * path that the action refers to.
+ * Makes a sentence of a phrase about an action. It does not capitalize "etcd", or a machine or path that
+ * the action refers to.
  */
-function startsWithName(phrase: string, { kind: _, ...fields }: AppliedAction): boolean {
+function toActionSentence(phrase: string, { kind: _, ...fields }: AppliedAction): string {
   const [word] = phrase.split(' ')
-  return word === 'etcd' || Object.values(fields).flat().includes(word)
+  const isName = word === 'etcd' || Object.values(fields).flat().includes(word)
+  return isName ? `${phrase}.` : toSentence(phrase)
 }
 
 const formatDurationSuffix = (durationUs: number | undefined): string =>

@@ -1,6 +1,5 @@
 import { isSameJson } from '../../../base/json.ts'
-import { formatNameList } from '../../../base/text/name-list.ts'
-import { DISCOVERY_HOST, isDiscoveryHost } from '../../../world/host-roles.ts'
+import { DISCOVERY_HOST } from '../../../world/host-roles.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 
 /** An active network partition. */
@@ -65,42 +64,6 @@ export const findPartitionBetween = (
       )
     )
   })
-
-/**
- * Finds the instants at which partitions end although others still block some of their links. The
- * first event that ends one gets a text for all of them, and the other events get undefined.
- */
-export function findPartialHeals(events: Iterable<TraceRecord>) {
-  type Partitions = readonly ActivePartition[]
-  const heals = new Map<number, { seqs: number[]; ended: Partitions; left: Partitions }>()
-  let active: Partitions = []
-  const hosts = new Set<string>()
-  for (const { t, seq, machine, event } of events) {
-    if (machine !== null && event.kind === 'process.started') hosts.add(machine)
-    const left = updatePartitions(active, event)
-    if (left.length < active.length) {
-      const { seqs = [], ended = [] } = heals.get(t) ?? {}
-      const gone = active.filter((one) => !left.includes(one))
-      heals.set(t, { seqs: [...seqs, seq], ended: [...ended, ...gone], left })
-    }
-    active = left
-  }
-  const machines = [...hosts].filter((host) => !isDiscoveryHost(host)).sort()
-  const texts = new Map<number, string | undefined>()
-  for (const { seqs, ended, left } of heals.values()) {
-    const isKept = (from: string, to: string) =>
-      findPartitionBetween(ended, from, to) && findPartitionBetween(left, from, to)
-    const listLinks = (a: string, others: readonly string[]) =>
-      others.flatMap((b) => (isKept(a, b) || isKept(b, a) ? `${a}–${b}` : []))
-    const inner = machines.flatMap((a, position) => listLinks(a, machines.slice(position + 1)))
-    const links = inner.length > 0 ? inner : listLinks(DISCOVERY_HOST, machines)
-    if (links.length === 0) continue
-    const noun = links.length > 1 ? 'links' : 'link'
-    const text = `a partition ends, but another still blocks the ${noun} ${formatNameList(links)}`
-    for (const seq of seqs) texts.set(seq, seq === seqs[0] ? text : undefined)
-  }
-  return texts
-}
 
 /**
  * Returns the groups of machines that are partitioned from the main side: the side that reaches the

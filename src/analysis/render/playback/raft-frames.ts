@@ -122,10 +122,10 @@ export function markStoppedMembers(frames: readonly Frame[], history: RaftHistor
 }
 
 /**
- * How long a member's Raft must stay stopped to get a caption. A shorter stop precedes an exit or a change
- * to standby, and those have their own captions.
+ * How long a member's Raft must stay stopped to get a caption. A shorter stop is part of a shutdown,
+ * which takes a second, or precedes an exit or a change to standby. Those have their own captions.
  */
-const LASTING_STOP_US = seconds(1)
+const LASTING_STOP_US = seconds(2)
 
 /**
  * Returns a key event for each lasting stop that `markStoppedMembers` has marked, at the first event

@@ -9,7 +9,7 @@ export interface Moment {
   readonly seq: number
 }
 
-type FrameTime = Pick<Frame, 't' | 'seq' | 'source'> & Partial<Pick<Frame, 'actors'>>
+type FrameTime = Pick<Frame, 't' | 'seq' | 'source'>
 
 /** Returns true if the frame shows this moment or a later one. */
 const hasReached = (frame: FrameTime, { t, seq }: Moment): boolean =>
@@ -32,10 +32,7 @@ export function memberAt(
     if (state !== undefined && hasReached(frame, state)) low = middle + 1
     else high = middle
   }
-  const [last, next] = [states[low - 1], states[low]]
-  // A state is recorded after all events that a message causes, but the first may show its term.
-  const isOutdated = last !== undefined && last.term < (frame.actors?.[machine]?.term ?? 0)
-  return isOutdated && next?.t === frame.t ? next : last
+  return states[low - 1]
 }
 
 /** Returns the members of a frame, by machine. */

@@ -46,7 +46,7 @@ import type { BoundStep } from '../narration.ts'
 import { hasPart, type PicturePart } from '../picture-parts.ts'
 import { OPERATION_MARKS } from '../playback/client-operations.ts'
 import { mergeOneWay, type OneWay } from '../playback/one-way.ts'
-import { findPartialHeals } from '../playback/partitions.ts'
+import { findPartialHeals } from '../playback/partial-heals.ts'
 import { findRemovals, isImpliedByStep, type Removals } from '../removals.ts'
 import { collapseRepeatedAttempts } from '../repeated-attempts.ts'
 import { V3DiscoveryMessages } from '../v3-discovery-messages.ts'
@@ -79,7 +79,7 @@ interface RowState {
   readonly removed: Set<string>
   readonly removals: Removals
   /** See `findOneWayTexts` and `findPartialHeals`. */
-  readonly partitionTexts: ReadonlyMap<number, string | undefined>
+  readonly faultTexts: ReadonlyMap<number, string | undefined>
   /**
    * True if the discovery service is a multi-member cluster, whose machines get their own lanes.
    */
@@ -139,7 +139,7 @@ export function buildWalkRows(
     owners: new Map(),
     removed: new Set(),
     removals: findRemovals(events),
-    partitionTexts: new Map([...findOneWayTexts(events), ...findPartialHeals(events)]),
+    faultTexts: new Map([...findOneWayTexts(events), ...findPartialHeals(events)]),
     isServiceShown: events.some(
       ({ machine }) => isDiscoveryHost(machine) && machine !== DISCOVERY_HOST,
     ),
@@ -322,8 +322,8 @@ function toRow(state: RowState, recorded: TraceRecord): WalkRow | undefined {
   }
   const change = state.leaseChanges.get(recorded.seq)
   if (change !== undefined) return leaseRow(recorded, change)
-  if (state.partitionTexts.has(recorded.seq)) {
-    const text = state.partitionTexts.get(recorded.seq)
+  if (state.faultTexts.has(recorded.seq)) {
+    const text = state.faultTexts.get(recorded.seq)
     return text === undefined ? undefined : { kind: 'note', t, text: `! ${text}`, style: 'plain' }
   }
   if (state.removals.passingRoles.has(recorded.seq)) return undefined
