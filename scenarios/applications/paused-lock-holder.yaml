@@ -84,7 +84,7 @@ narration:
   - step: 6
     text: A's late write is rejected, and B's update is preserved.
     when: { kind: machine.resumed, machine: A }
-    show: [requests]
+    show: [requests, { value: /report }]
     clauses:
       - { text: is rejected, when: { kind: etcdctl.exited, id: a-is-late } }
 takeaway: A lock alone does not guarantee mutual exclusion. Check lock ownership in the same transaction as the write.

@@ -138,7 +138,7 @@ describe('locks', () => {
   test('of applications have captions with the names of their requests', () => {
     const call = (at: number, name: string, path: string, message: object) =>
       `{ at: ${at}s, as: ${name}, raw-request: { to: 10.10.10.1:2379, from: m1, method: POST, grpc: true,
-        path: /${path}, body: '${JSON.stringify([message])}' } }`
+        headers: [[":scheme", http]], path: /${path}, body: '${JSON.stringify([message])}' } }`
     const grant = 'etcdserverpb.Lease/LeaseGrant'
     const steps = [
       call(8, 'bob-1', grant, { id: '1', ttl: 3 }),
