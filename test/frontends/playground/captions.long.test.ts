@@ -15,6 +15,11 @@ const toSpec = (steps: string, more = '') => ({
 const captionsOf = (...args: Parameters<typeof toSpec>) =>
   playValid(toSpec(...args)).playback.stops.map(({ text }) => text)
 
+/** Returns the step by which a test records a call of an application. */
+const call = (at: number, name: string, path: string, message: object, isOpen = false) =>
+  `{ at: ${at}s, as: ${name}, raw-request: { to: 10.10.10.1:2379, from: m1, method: POST, grpc: true,
+    open: ${isOpen}, headers: [[":scheme", http]], path: /${path}, body: '${JSON.stringify([message])}' } }`
+
 const BUSY = `{ at: 8s, workload: { for: 8s, clients: 1, mix: { kv: 1, lease: 1 } } },
   { at: 10s, crash: m1 }, { at: 14s, isolate: m3, duration: 3s }`
 
@@ -90,6 +95,34 @@ test('a shutdown has no caption for the second in which only Raft has stopped', 
   expect(captionsOf('{ at: 10s, stop: m3 }').join(' ')).not.toContain('Raft has stopped')
 })
 
+describe('an application', () => {
+  test('has a caption where its watch begins', () => {
+    const steps = call(
+      8,
+      'cache-1',
+      'etcdserverpb.Watch/Watch',
+      { createRequest: { key: '/a' } },
+      true,
+    )
+
+    expect(captionsOf(steps)).toContain('Through m1, a client watches /a from now on (cache-1).')
+  })
+
+  test.each([
+    [1, 'unknown', 'writes /a: b, but the response is lost (shop-1).'],
+    [500, 'succeeded', 'writes /a: b (shop-1).'],
+  ])('that disconnects %i µs after a response has the state %s', (delayUs, kind, words) => {
+    const put = call(8, 'shop-1', 'etcdserverpb.KV/Put', { key: '/a', value: 'b' })
+    const { stops, frames } = playValid(toSpec(put)).playback
+    const { t = 0 } = frames[stops.at(-1)?.last ?? 0] ?? {}
+    const cut = `{ at: ${(t + delayUs) / 1e6}s, disconnect: shop-1, allow-failure: true }`
+    const { playback } = playValid(toSpec(`${put}, ${cut}`))
+
+    expect(playback.stops.map(({ text }) => text).join(' ')).toContain(words)
+    expect(playback.raft?.operations[0]?.states.at(-1)?.kind).toBe(kind)
+  })
+})
+
 describe('a workload', () => {
   test('has one sentence, and none for its requests or leases', () => {
     expect(captionsOf(BUSY).filter((text) => /client|lease|POST/.test(text))).toEqual([
@@ -136,9 +169,6 @@ describe('locks', () => {
   })
 
   test('of applications have captions with the names of their requests', () => {
-    const call = (at: number, name: string, path: string, message: object) =>
-      `{ at: ${at}s, as: ${name}, raw-request: { to: 10.10.10.1:2379, from: m1, method: POST, grpc: true,
-        headers: [[":scheme", http]], path: /${path}, body: '${JSON.stringify([message])}' } }`
     const grant = 'etcdserverpb.Lease/LeaseGrant'
     const steps = [
       call(8, 'bob-1', grant, { id: '1', ttl: 3 }),

@@ -60,6 +60,7 @@ import { readGrantedLease } from '../lease-owners.ts'
 import { findRemovals, isImpliedByStep, type Removals } from '../removals.ts'
 import { OPERATOR } from '../walk/row.ts'
 import { type Campaign, describeFailedCampaign, recordRefusal, recordRequest } from './campaigns.ts'
+import { findLostResponses } from './client-operations.ts'
 import {
   type ClusterHistory,
   findClusterEvents,
@@ -82,7 +83,7 @@ export interface KeyEvent {
   readonly role?: 'leader' | 'follower' | 'former-leader'
   /** True for a change of the cluster's members or quorum. */
   readonly isOfCluster?: boolean
-  /** True for an exit of etcd, and for the grant of a lock or of a leadership. */
+  /** True for an exit of etcd, the start of a stream, and the grant of a lock or of a leadership. */
   readonly isTurningPoint?: boolean
   /** True for the end of a request that may or may not have changed the members. */
   readonly mayChangeMembers?: boolean
@@ -157,6 +158,7 @@ interface ScanState {
   readonly isOn: Map<string, boolean>
   /** When each machine last lost its power. */
   readonly offSince: Map<string, SimTime>
+  readonly lostResponses: ReadonlySet<string>
   isV04: boolean
   /** The latest call of an application, until a fault has followed it. */
   call?: { readonly t: SimTime; readonly host: string; readonly event: AppCallEvent } | undefined
@@ -193,6 +195,7 @@ export function findKeyEvents(
     batch: null,
     emitted: new Set(),
     outcomes: collectOutcomes(events),
+    lostResponses: findLostResponses(events),
     sent: new Map(),
     faults: [],
     isOn: new Map([...DISCOVERY_HOSTS, ...listInitiallyOn(events)].map((host) => [host, true])),
@@ -211,7 +214,9 @@ export function findKeyEvents(
     const isTraffic = 'lease' in event ? traffic.leases.has(event.lease) : traffic.requests.has(id)
     state.isV04 ||= revealsEtcd04(recorded)
     if ((isTraffic || isFolded(recorded)) && !isEvidence) continue
-    const part = findPart(state, recorded) ?? (isEvidence ? 'evidence' : undefined)
+    const part =
+      findPart(state, recorded) ??
+      (isEvidence || state.lostResponses.has(id) ? 'evidence' : undefined)
     const own = { seq, endSeq: seq, t, machine }
     // The caption of a request says enough about its grant.
     const lease = leaseChanges.get(seq)
@@ -225,7 +230,7 @@ export function findKeyEvents(
     }
     const call = describeInterruptedCall(state, recorded)
     if (call !== undefined) keyEvents.push({ ...own, text: call, shownAs: 'step', part })
-    const isResult = /^(client\.(responded|failed)|etcdctl\.(output|exited))$/.test(event.kind)
+    const isResult = /^(client\.(head|responded|failed)|etcdctl\.(output|exited))$/.test(event.kind)
     const isServicePower = isDiscoveryHost(machine) && event.kind.startsWith('machine.')
     if (machine !== null && !machines.has(machine) && !isResult && !isServicePower) continue
     if (event.kind === 'action.applied' && !isHttpTraffic(event.action)) state.emitted.clear()
@@ -265,7 +270,8 @@ export function findKeyEvents(
       part,
       ...change,
       ...doubt,
-      isTurningPoint: event.kind === 'process.exited' || isGrant(event, outcome),
+      isTurningPoint:
+        ['process.exited', 'client.head'].includes(event.kind) || isGrant(event, outcome),
     })
   }
   for (const campaign of state.campaigns.values()) keyEvents.push(toKeyEvent(campaign))
@@ -573,6 +579,14 @@ function describeMemberEvent(
       return `${machine} ${formatEvent(event)}.`
     case 'proxy.started':
       return `${machine} becomes a proxy.`
+    case 'client.head': {
+      // A stream of an application, such as a watch, may not end within the run.
+      const outcome = state.outcomes.get(event.id)
+      if (outcome?.action.kind !== 'raw-request' || !outcome.action.isOpen) return undefined
+      if (outcome.http === null || (outcome.endedAt ?? NEVER) - t < PROMPT_US) return undefined
+      const { description } = describeClientCall(outcome.http.event, state.isV04)
+      return `Through ${machine}, a client ${description} from now on.`
+    }
     case 'client.responded':
     case 'client.failed': {
       const { action, http } = state.outcomes.get(event.id) ?? {}
@@ -584,6 +598,8 @@ function describeMemberEvent(
         ? formatResponse(call, event)
         : formatConnectionFailure(event.failure)
       const result = isResponse ? formatCompletedCall(call, event) : formatCall(call, answer)
+      if (state.lostResponses.has(event.id))
+        return `Through ${machine}, a client ${result}, but the response is lost.`
       return (
         describeLateResult(state, event.id, call, answer) ??
         `${state.everMembers.has(machine) ? `Through ${machine}, a client` : nameClient(state, action)} ${call.isQuoted ? 'runs ' : ''}${result}${formatDoubt(state, event.id, call)}.`
