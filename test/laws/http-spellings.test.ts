@@ -60,7 +60,10 @@ function observe(version: Version, step: Step) {
   return {
     result: outcome.result,
     isOk: hasSucceeded(outcome),
-    caption: findKeyEvents(events, new Set(['m1'])).at(-1)?.text,
+    // The caption of a `raw-request` also has the name of its step.
+    caption: findKeyEvents(events, new Set(['m1']))
+      .at(-1)
+      ?.text.replace(' (it).', '.'),
     rows: rows.map((row) => ({ ...row, t: 0, seq: 0 })),
     name: nameAction(outcome.action),
     isReconfiguration: readReconfiguration(simulation, outcome.action) !== undefined,
