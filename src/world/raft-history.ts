@@ -41,7 +41,7 @@ export interface ObservedLease extends Omit<LeaseView, 'expiryUs'> {
 /** The state of a member from time `t` until its next recorded state. */
 export interface ObservedMember extends RaftStatus {
   readonly t: SimTime
-  /** The first trace event of the input that has led to this state, or else the last event before it. */
+  /** The first trace event of the change that led to this state. If it has none, the last event before it. */
   readonly seq: number
   /** If false, the other fields describe the member as it was when it stopped. */
   readonly isRunning: boolean

@@ -62,9 +62,9 @@ export class RaftObserver implements CoreObserver {
   private readonly messages: ObservedMessage[] = []
   /** Maps a member ID to the machine on which the member was last seen. */
   private readonly machines = new Map<string, string>()
-  /** Maps a member ID to the machine or address in the peer URL with which it was last read. */
+  /** Maps a member ID to the host in its latest peer URL. Used for a member that has not run yet. */
   private readonly urlHosts = new Map<string, string>()
-  /** For each machine, its last member's process and the disk on which that began its log. */
+  /** For each machine, the last etcd process and the disk that it started on. A wipe replaces that disk. */
   private readonly logDisks = new Map<string, { process: Process; disk: unknown }>()
   /** For each machine, the process last seen on it and that process's Raft status and leases as JSON. */
   private readonly seen = new Map<string, { readonly process: number; readonly status: string }>()
@@ -238,7 +238,7 @@ export class RaftObserver implements CoreObserver {
 
   private record(machine: string, state: Omit<ObservedMember, 't' | 'seq'>): void {
     const changes = this.changes.get(machine) ?? []
-    // All events of one input share its state, because the world has none in between.
+    // A packet or timer is handled atomically, so the new state applies from the first event that it causes.
     changes.push({ ...state, t: this.core.now, seq: Math.min(this.seq + 1, this.core.seq) })
     this.changes.set(machine, changes)
     this.records += 1

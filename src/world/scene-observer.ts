@@ -37,20 +37,20 @@ export interface RegistrySample {
   readonly rows: Registry
 }
 
-/** What the etcd on a machine is. */
+/** The role and the term of the etcd on a machine, as read from the world. */
 export interface RoleSample extends Pick<MemberView, 'role' | 'term'> {
-  /** True if its own member list has it as a voter. A joining member is not on its own list yet. */
+  /** True if the member is a voter in its own member list. One that is still joining is not listed yet. */
   readonly isVoter: boolean
 }
 
 export interface SceneHistory {
   /** Every change of the scenario's discovery token, oldest first. Empty if it was not recorded. */
   readonly registries: readonly RegistrySample[]
-  /** The role on the machine of an event, by `seq`. Of the events of one input, at most one has it. */
+  /** By `seq`, the role on that event's machine. Only a machine's last event for a packet or timer has one. */
   readonly roles: Readonly<Record<number, RoleSample>>
 }
 
-/** The frequent events with which a member serves a request. A change of its role has others too. */
+/** Frequent events at which the role is not read. A change of role always comes with some other event. */
 const REQUEST_KINDS: ReadonlySet<string> = new Set<TraceRecord['event']['kind']>([
   'http.responded',
   'kv.changed',
@@ -134,7 +134,7 @@ export class SceneObserver implements CoreObserver, SceneHistory {
     }
     const state = token.hasState ? [toRow(`${token.directory}/_state`, '')] : []
     const live = new Map([...state, ...token.entries.map(({ key }) => toRow(key))])
-    // A key keeps its position when it is refreshed or expires.
+    // The old rows come first, so that a key keeps its row in the picture when it is refreshed or expires.
     const kept = Object.entries(before).flatMap(([name, row]) =>
       live.has(name) || (row.until !== null && row.until <= core.now)
         ? [[name, { ...row, isExpired: true }] as const]

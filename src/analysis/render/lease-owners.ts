@@ -55,7 +55,7 @@ export function findLeaseOwners(
 
 /**
  * Returns the ways to name a lease by its owner, longest first: "alice's lock" and "alice", or
- * "/job of alice" and "/job". The operator's host runs many clients, so it does not tell keys apart.
+ * "/job of alice" and "/job". The operator's host is left out beside keys, because many clients share it.
  */
 export function listLeaseLabels(
   { id, keys }: { readonly id: string; readonly keys: readonly string[] },

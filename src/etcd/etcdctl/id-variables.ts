@@ -36,7 +36,7 @@ export interface MachineIdentity {
 interface VariableScope {
   /** Returns undefined if there is no such machine. */
   readonly findMachine: (name: string) => MachineIdentity | undefined
-  /** For each `member add` step, the hex ID of its member, or null unless the step has succeeded. */
+  /** For each `member add` step, the hex ID of the added member. Null until the step has succeeded. */
   readonly addedMembers: ReadonlyMap<string, string | null>
   readonly getRevision: () => number
 }

@@ -38,7 +38,7 @@ export interface ConfigFilesWritten {
   readonly skippedKeys: readonly SkippedKey[]
 }
 
-/** A key of a Butane or Ignition config that our schema lacks, although its version may have it. */
+/** A key of a Butane or Ignition config that our schema lacks, but that the config's newer version may define. */
 export interface SkippedKey {
   /** With its parents, such as `storage.luks.cex`. */
   readonly key: string

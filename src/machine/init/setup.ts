@@ -82,7 +82,7 @@ function inferVersion(
   const ofSection = findVersionOfSection(text)
   const versions = units.flatMap((unit) =>
     listUnitEtcds(unit, files).map(({ etcdVersion, executable, imageTag, args, env }) => {
-      // No image that has Ignition has etcd 0.4.
+      // Ignition implies etcd 3.x, because no operating system image ships both Ignition and etcd 0.4.
       if (isForIgnition(text))
         return etcdVersion && hasV3Api(etcdVersion) ? etcdVersion : DEFAULT_ETCD_VERSION
       if (etcdVersion !== undefined) return etcdVersion

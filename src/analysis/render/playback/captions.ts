@@ -219,8 +219,9 @@ const isInseparable = (open: readonly KeyEvent[], { endSeq, restsAt }: KeyEvent)
   open.at(-1)?.endSeq === endSeq && open.at(-1)?.restsAt === restsAt
 
 /**
- * An action begins a caption unless the open one began in the same instant, and a failure has one to
- * itself. An essential event for which a caption has no room begins the next one.
+ * Returns true if `next` may be appended to the caption of the events in `open`. A failure never shares
+ * a caption. An action, such as a fault, joins one only if that began in the same microsecond. An
+ * essential event starts a new caption if the current one has no room for it.
  */
 function canShareCaption(open: readonly KeyEvent[], next: KeyEvent): boolean {
   const last = open.at(-1)

@@ -28,7 +28,7 @@ export interface ClientOperation {
   /** A description of the request, such as `writes /colour: red`. */
   readonly request: string
   readonly call: ClientCall
-  /** Who sends it: a host of clients, `a client on m1` if that contacts another member, or else `a client`. */
+  /** The label of the client: a name from `hosts`, `a client on m1` if it contacts another member, or `a client`. */
   readonly sender: string
   /** The machine that the client contacts; empty if it may contact several. */
   readonly via: string
@@ -98,7 +98,7 @@ export function findClientOperations(
 }
 
 /**
- * Returns the IDs of the requests of applications whose response was lost. Their member has answered
+ * Returns the IDs of the requests of applications whose response was lost. Their member has responded
  * as usual, and the test has cut the connection in the next microsecond.
  */
 export function findLostResponses(events: Iterable<TraceRecord>): ReadonlySet<string> {
@@ -132,7 +132,7 @@ export function listChangedOperations(
   })
 }
 
-/** The name of a member alone would read as if etcd sent the request. */
+/** Returns `ClientOperation.sender`. A member's name is never used alone, as if etcd had sent the request. */
 function nameSender(host: PlaybackMachine | undefined, via: string): string {
   if (host?.isClient) return host.name
   return host === undefined || host.name === via ? 'a client' : `a client on ${host.name}`

@@ -88,7 +88,7 @@ export interface KeyEvent {
   /** True for the end of a request that may or may not have changed the members. */
   readonly mayChangeMembers?: boolean
   /**
-   * Its part in the course of the run. An `action`, such as a fault or its end, begins a caption, so
+   * The event's role in the story that the captions tell. An `action`, such as a fault or its end, begins a caption, so
    * that its effects follow it. `evidence` is the result of an operator's command, or a request or
    * lease that a failure names. A `failure` ends a caption.
    */
@@ -160,7 +160,7 @@ interface ScanState {
   readonly offSince: Map<string, SimTime>
   readonly lostResponses: ReadonlySet<string>
   isV04: boolean
-  /** The latest call of an application, until a fault has followed it. */
+  /** The latest call of an application. `describeInterruptedCall` clears it once it has described it. */
   call?: { readonly t: SimTime; readonly host: string; readonly event: AppCallEvent } | undefined
 }
 
@@ -222,7 +222,7 @@ export function findKeyEvents(
     const lease = leaseChanges.get(seq)
     if (lease !== undefined && lease.kind !== 'lease.granted')
       keyEvents.push({ ...own, text: lease.sentence, shownAs: 'step', part })
-    // The result of such a request would be described only after the failure that it causes.
+    // If a failure names a request that is still pending, its start needs a caption before the failure.
     const endedAt = state.outcomes.get(id)?.endedAt ?? NEVER
     if (isEvidence && event.kind === 'client.requested' && endedAt > evidence.failedAt) {
       const text = `A client ${formatCall(describeClientCall(event, state.isV04), '')}, and waits.`
@@ -323,7 +323,7 @@ function findWorkloadTraffic(events: Iterable<TraceRecord>, outcomes: ScanState[
   return { requests, leases }
 }
 
-/** The first start of a machine, and reads and writes, are the ordinary life of a cluster and have no part. */
+/** Returns the `KeyEvent.part` of an event. A machine's first boot, and reads and writes, have none. */
 function findPart(
   { everMembers, offSince, outcomes }: ScanState,
   { event }: TraceRecord,
@@ -705,7 +705,7 @@ function handleAction(state: ScanState, action: AppliedAction): string | undefin
   }
   const isShown = hasEffect(state, action)
   if ((isPowerCut(action) || action.kind === 'pause') && !state.isOn.get(action.machine)) {
-    // The world keeps such a fault only if it prolongs another.
+    // On a machine that is already off, a crash or stop counts only if it extends an active one.
     if (isPowerCut(action) && isProlonged(state, action)) state.faults = [...state.faults, action]
     const loss = erasesDisk(action) ? ', and loses its data' : ''
     return `${nameHost(action.machine)} is already powered off when a ${action.kind}${formatDurationSuffix(action.durationUs)} is injected${loss}.`
@@ -739,7 +739,7 @@ const addRequestName = (sentence: string, outcome: RequestOutcome | undefined): 
     ? `${sentence.slice(0, -1)} (${outcome.action.id}).`
     : sentence
 
-/** Whether an event that has a caption gives a lock or a leadership to a client. */
+/** Whether an event grants a lock or a leadership. Of etcdctl's output, only such grants have captions. */
 function isGrant({ kind }: TraceRecord['event'], outcome: RequestOutcome | undefined): boolean {
   if (outcome === undefined) return false
   if (outcome.action.kind === 'etcdctl') return kind === 'etcdctl.output'

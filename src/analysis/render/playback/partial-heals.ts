@@ -60,7 +60,10 @@ function targetOf(fault: Fault): readonly unknown[] {
   return [fault.kind, machine, host, from, to]
 }
 
-/** The lanes and the key events have their own account of a machine's power and pauses. */
+/**
+ * Finds the ends of other faults that one of the same kind, on the same hosts, outlasts. Crashes, stops
+ * and pauses are left out, because `key-events.ts` and the lanes of `walk` follow those.
+ */
 function findOtherHeals(events: Iterable<TraceRecord>) {
   const texts = new Map<number, string>()
   const service = new ServiceTracker()
@@ -71,7 +74,7 @@ function findOtherHeals(events: Iterable<TraceRecord>) {
     if (event.kind !== 'action.applied' && event.kind !== 'fault.healed') continue
     const { action } = event
     if (hasProperty(action, 'outage') || action.kind === 'partition') continue
-    // This fault acts on one response, so it may be spent long before it ends.
+    // `tamper-response` acts on one response only, so an active one may have no effect any more.
     if (action.kind === 'tamper-response') continue
     if (event.kind === 'action.applied' && isFault(action)) {
       // A new state of a host replaces the former one.

@@ -178,7 +178,7 @@ export function createPlayback(source: PlaybackSource): Playback {
   )
   return {
     frames,
-    // The frames have the roles now.
+    // The roles have been copied into the frames, so the page does not need the samples.
     history: { ...history, roles: {} },
     stops,
     lanes,

@@ -101,8 +101,8 @@ export const isStarting = ({ state, phase }: Participant): boolean =>
     : phase === 'booting'
 
 /**
- * Folds trace events into scenes. An event gives a role its exact place among the events of an instant,
- * and is all that a view-only trace has. Where the world was observed, its role then takes precedence.
+ * Folds trace events into scenes. Roles are first derived from events, which are all that a view-only
+ * trace has. If a `SceneObserver` has recorded the run, its samples then override those roles.
  */
 export class SceneBuilder {
   private readonly messages: MessageTracker

@@ -9,7 +9,7 @@ import { createIssue, type DocumentPath, type ScenarioIssue } from '../errors/is
 import type { MachineShape, ScenarioShape } from '../schema.ts'
 import { nameMachines, toClusterOptions } from './cluster.ts'
 
-/** The settings that can start etcd on a machine. Without user-data, they are flags. */
+/** A part of the scenario that configures etcd on a machine: user-data, or else flags. */
 interface Source {
   readonly path: DocumentPath
   readonly userData: string | undefined
