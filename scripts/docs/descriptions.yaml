@@ -103,9 +103,11 @@ events:
   member-change.failed: A `join`, `promote`, `remove-member` or `replace-member` step gave up.
   workload.finished: An `audit` step, or the final audit of a workload, succeeded.
   action.applied: A step was carried out.
-  fault.healed: A fault ended.
+  fault.healed: A fault ended because its duration had elapsed.
+  fault.ended: A fault was ended in another way, as by a `heal` or a `boot`.
 
 event-fields:
+  endedBy: The `seq` of the `action.applied` that has ended the fault, or null if none has done so directly.
   action: The step in its internal form, which may change between releases.
   address: The `host:port` that was dialled.
   args: The arguments of the command.

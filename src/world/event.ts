@@ -18,11 +18,23 @@ export interface ActionApplied {
   readonly action: Action
 }
 
-/** A fault's duration elapsed. Not emitted for a fault that is ended by a `heal` action. */
+/** A fault's duration elapsed. A fault that ends in any other way has a `FaultEnded`. */
 export interface FaultHealed {
   readonly kind: 'fault.healed'
   /** The action that started the fault. */
   readonly action: Fault
+}
+
+/**
+ * A fault was ended by something other than its duration: by a `heal`, by a change of its machine's
+ * power, or by a fault that replaces it. A fault that finds nothing to act on ends at once.
+ */
+export interface FaultEnded {
+  readonly kind: 'fault.ended'
+  /** The action that started the fault. */
+  readonly action: Fault
+  /** The `seq` of the `action.applied` that has ended the fault, or null if none has done so directly. */
+  readonly endedBy: number | null
 }
 
 /** The end of a `join`, `promote`, `remove-member` or `replace-member`, recorded on its machine. */
@@ -54,3 +66,4 @@ export type WorldEvent =
   | AppCallEvent
   | ActionApplied
   | FaultHealed
+  | FaultEnded

@@ -175,6 +175,44 @@ duration: 13s`
   }
 })
 
+test.each([
+  ['discovery: silent', 'discovery: refusing', 'keeps it unavailable'],
+  ['crash: discovery', 'discovery: refusing', 'keeps it unavailable'],
+  [
+    'delay: { from: "*", to: m2, by: 5ms }',
+    'delay: { from: m1, to: m2, by: 9ms }',
+    'is still active: packets from all other hosts to m2',
+  ],
+])('%s outlasts the end of %s', async (outer, inner, words) => {
+  const scenario = `cluster: { size: 3, bootstrap: discovery }
+steps:
+  - { at: 10s, ${outer}, duration: 20s, allow-failure: true }
+  - { at: 11s, ${inner}, duration: 1s, allow-failure: true }
+duration: 13s`
+  const { stops, frames } = check(scenario).run.playback
+
+  for (const text of [stops.map(({ text }) => text).join(' '), await walk(scenario)]) {
+    expect(text).toContain(`ends, but another ${words}`)
+    expect(text).not.toMatch(/healed|available again/i)
+  }
+  if (inner.startsWith('discovery')) expect(frames.at(-1)?.service).not.toBe('up')
+})
+
+test.each([
+  ['from: m1, to: "*"', 'from: "*", to: m1', '1s', '5s'],
+  ['from: m1, to: m2', 'from: m1, to: m3', '1s', '5s'],
+  ['from: m1, to: m2', 'from: "*", to: m2', '1s', '1s'],
+])('a delay %s heals beside one %s (%s and %s)', async (first, second, short, long) => {
+  const scenario = `cluster: 3
+steps:
+  - { at: 10s, delay: { ${first}, by: 5ms }, duration: ${short} }
+  - { at: 10s, delay: { ${second}, by: 5ms }, duration: ${long} }
+duration: 13s`
+
+  expect(await walk(scenario)).toContain('healed')
+  expect(await walk(scenario)).not.toContain('another')
+})
+
 test('a revoked lease is gone at the caption of its revocation', () => {
   const { stops, frames, raft } = check(`cluster: 1
 steps: [{ at: 8s, etcdctl: lease grant 60, as: l }, { at: 10s, etcdctl: lease revoke $l }]

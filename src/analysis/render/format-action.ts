@@ -245,12 +245,16 @@ const formatId = ({ id }: Fault): string => (id === undefined ? '' : ` (${id})`)
 /** Formats the end of a timed fault, e.g. `healed: partition: m1 | m2, m3`. */
 export const formatHealedFault = (fault: Fault): string => `${formatEnd(fault)}${formatId(fault)}`
 
+/** Like `formatHealedFault`, for a caller that knows that no other fault has the same effect. */
+export const formatRecovery = (fault: Fault): string =>
+  fault.kind === 'discovery'
+    ? `the discovery service is available again${formatId(fault)}`
+    : formatHealedFault(fault)
+
 function formatEnd(fault: Fault): string {
   switch (fault.kind) {
     case 'replace-member':
       return `${fault.machine} may join again`
-    case 'discovery':
-      return 'the discovery service is available again'
     case 'partition-oneway':
       return `the one-way partition from ${fault.from} to ${fault.to} heals`
     default:

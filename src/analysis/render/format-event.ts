@@ -165,6 +165,7 @@ export function formatEvent(event: TraceEvent): string {
     case 'action.applied':
       return formatAction(event.action)
     case 'fault.healed':
+    case 'fault.ended':
       return formatHealedFault(event.action)
     case 'store.expired':
       return `key ${event.key} expires at index ${event.storeIndex}`

@@ -4,9 +4,8 @@ import type { Cause } from '../../analysis/invariants/cause.ts'
 import { formatAction } from '../../analysis/render/format-action.ts'
 import { type SimTime, seconds } from '../../base/time.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
-import type { Fault } from '../../world/actions/action.ts'
-import { endsEtcd, isFault, isHarmful } from '../../world/actions/action-properties.ts'
-import { type Effect, isEffective } from '../../world/actions/effects.ts'
+import { endsEtcd, isHarmful } from '../../world/actions/action-properties.ts'
+import { type Effect, findEnd, isEffective } from '../../world/actions/effects.ts'
 import { listHosts } from '../../world/actions/role-aliases.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
 import { type RunView, recordsOf } from './run-view.ts'
@@ -33,15 +32,13 @@ export function listDisturbances(run: RunView): readonly Disturbance[] {
   return run.world.effects.all.flatMap((effect) => {
     const { action, origin, at: from } = effect
     if (!isHarmful(action) || action.kind === 'expire' || !isEffective(effect)) return []
-    const endsAt = isFault(action) && !endsEtcd(action) ? findEnd(run, action, from) : from
+    const endsAt = endsEtcd(action) ? from : findEnd(effect)
     const until = endsAt + maxStallAfter(endsAt - from)
     // No event says when an application serves again.
     const isOfApp = (host: string) =>
       (action.kind === 'kill' && !isEtcd(action.program)) || !runsEtcd(run, host)
     const recoveries = (endsEtcd(action) ? listHosts(action) : []).map((host) =>
-      isOfApp(host)
-        ? (isFault(action) ? findEnd(run, action, from) : from) + SETTLE_US
-        : findRecovery(run, host, from),
+      isOfApp(host) ? findEnd(effect) + SETTLE_US : findRecovery(run, host, from),
     )
     const cause = { at: from, text: formatAction(action) }
     return { action, origin, cause, from, until, recoveredAt: Math.max(until, ...recoveries) }
@@ -51,18 +48,6 @@ export function listDisturbances(run: RunView): readonly Disturbance[] {
 const runsEtcd = (run: RunView, host: string): boolean =>
   run.world.membership.current.members.includes(host) ||
   recordsOf(run, 'etcd.started', host).length > 0
-
-/** Returns a time by which a fault has ended. */
-function findEnd(run: RunView, fault: Fault, from: SimTime): SimTime {
-  if (fault.durationUs !== undefined) return from + fault.durationUs
-  const isActive = run.world.activeFaults.some(
-    ({ since, action }) => since === from && action.kind === fault.kind,
-  )
-  const last = recordsOf(run, 'action.applied').findLast(
-    ({ t, event }) => t >= from && ['heal', 'resume'].includes(event.action.kind),
-  )
-  return isActive || last === undefined ? Infinity : last.t
-}
 
 /** Allows for the messages that are in flight or being retried when a fault starts or ends. */
 export const SLACK_US = seconds(1)

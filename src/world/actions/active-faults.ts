@@ -1,5 +1,6 @@
 import { eventRank, TIMER_EVENT } from '../../sim/kernel/event-priority.ts'
 import { type Core, FAULT_TIMER_OWNER } from '../core.ts'
+import type { FaultEnded } from '../event.ts'
 import { isDiscoveryHost } from '../host-roles.ts'
 import type { ActiveFault, Fault } from './action.ts'
 import { isDisruptive, isPowerCut } from './action-properties.ts'
@@ -17,10 +18,14 @@ export function activateFault(core: Core, action: Fault, number: number): void {
 }
 
 /**
- * Removes the matching faults and their timers, and returns them. The caller must undo their
- * effects.
+ * Ends the matching faults before their duration has elapsed. The caller must undo their effects.
  */
-export function deactivateFaults(
+export function deactivateFaults(core: Core, predicate: (fault: ActiveFault) => boolean): void {
+  for (const fault of removeFaults(core, predicate)) recordEarlyEnd(core, fault)
+}
+
+/** Removes the matching faults and their timers, and returns them. The caller must record their ends. */
+export function removeFaults(
   core: Core,
   predicate: (fault: ActiveFault) => boolean,
 ): readonly ActiveFault[] {
@@ -29,6 +34,21 @@ export function deactivateFaults(
   core.faults = core.faults.filter((fault) => !matching.includes(fault))
   for (const { number } of matching) core.deadlines.disarm(HEAL_TIMERS, number)
   return matching
+}
+
+/** Records the end of a fault whose duration has elapsed, in its effect and in the trace. */
+export function recordExpiry(core: Core, { number, action }: ActiveFault): void {
+  core.effects.end(number, core.now)
+  core.record(null, { kind: 'fault.healed', action })
+}
+
+/** Records any other end of a fault, in its effect and in the trace. */
+export function recordEarlyEnd(core: Core, { number, action }: Omit<ActiveFault, 'since'>): void {
+  const { cause, step } = core
+  core.effects.end(number, core.now)
+  core.record(null, { kind: 'fault.ended', action, endedBy: step } satisfies FaultEnded)
+  // Whatever has ended the fault is also the cause of what follows.
+  core.cause = cause
 }
 
 /** Returns true if a fault has neither a duration nor an ID by which to heal it. */

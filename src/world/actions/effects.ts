@@ -2,6 +2,7 @@
 // never influence the simulation, and are not part of its fingerprint. actions/effect-rules.ts
 // defines what counts for each kind of action.
 
+import { assertDefined } from '../../base/assert.ts'
 import type { SimTime } from '../../base/time.ts'
 import { matchesDial } from '../../sim/network/firewall.ts'
 import type { LinkFault } from '../../sim/network/link-faults.ts'
@@ -9,7 +10,7 @@ import { findLink, type Network } from '../../sim/network/state.ts'
 import { DISCOVERY_HOST, isDiscoveryHost } from '../host-roles.ts'
 import { isEtcd } from '../processes/is-etcd.ts'
 import type { Action, ActiveFault, Fault } from './action.ts'
-import { hasProperty } from './action-properties.ts'
+import { hasProperty, isFault } from './action-properties.ts'
 
 /** What an applied action has touched so far. */
 export interface Effect {
@@ -18,6 +19,8 @@ export interface Effect {
   /** The scheduled action that `action` came from, which may be a trigger or contain aliases. */
   readonly origin: Action
   readonly at: SimTime
+  /** When a fault has ended. Null for one that has not. For an instant action, this is `at`. */
+  endedAt: SimTime | null
   /** The number of packets, dials, connections, processes or disk operations. */
   touched: number
   /** Why the action has had no effect, if `touched` is 0: a clause such as `m1 was not paused`. */
@@ -29,6 +32,10 @@ export interface Effect {
 /** Returns true if an action has touched something, or reached the nth message that it waits for. */
 export const isEffective = ({ action, touched }: Effect): boolean =>
   touched >= ('nth' in action ? action.nth : 1)
+
+/** Returns when an action has ended, or else when its duration will elapse. Infinite if it has none. */
+export const findEnd = ({ action, at, endedAt }: Effect): SimTime =>
+  endedAt ?? at + ((isFault(action) ? action.durationUs : undefined) ?? Infinity)
 
 /** A packet of a simulated program or of a test's application. Hosts are given by number. */
 export interface CountedPacket {
@@ -72,6 +79,11 @@ export class Effects {
 
   copy(): Effect[] {
     return this.all.map((effect) => ({ ...effect }))
+  }
+
+  /** Records the end of the fault with this number. */
+  end(number: number, now: SimTime): void {
+    assertDefined(this.all[number - 1], 'every fault has an effect').endedAt = now
   }
 
   /** Increments `touched` of the effect with this number. */

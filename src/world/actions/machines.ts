@@ -18,6 +18,8 @@ import {
   isPermanentFault,
   keepsPaused,
   keepsPoweredOff,
+  recordEarlyEnd,
+  removeFaults,
 } from './active-faults.ts'
 
 type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
@@ -95,7 +97,8 @@ export function startSkew(core: Core, action: Of<'clock-skew'>): void {
     adjustClock(core, machine)
     return
   }
-  deactivateFaults(core, (fault) => changesClock(fault, machine))
+  // These skews become part of the base clock, so they last until `resetClocks`.
+  removeFaults(core, (fault) => changesClock(fault, machine))
   skewClock(core, machine, action.byUs, action.driftPpm)
   machine.baseClock = machine.clock
 }
@@ -110,6 +113,9 @@ export function endSkew(core: Core, action: Of<'clock-skew'>): void {
  * so healing the active faults does not end them.
  */
 export function resetClocks(core: Core): void {
+  for (const [index, { action, endedAt }] of core.effects.all.entries())
+    if (action.kind === 'clock-skew' && endedAt === null)
+      recordEarlyEnd(core, { number: index + 1, action })
   for (const machine of core.machines) {
     if (machine.baseClock === TRUE_CLOCK) continue
     machine.baseClock = TRUE_CLOCK

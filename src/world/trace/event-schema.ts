@@ -600,6 +600,7 @@ const TABLE: FieldTable = {
   'workload.finished': { needs: [], id: STEP, requests: 'number' },
   'action.applied': { needs: [], action: 'object' },
   'fault.healed': { needs: [], action: 'object' },
+  'fault.ended': { needs: [], action: 'object', endedBy: 'number?' },
 }
 
 type Spec = FieldType | readonly [FieldType, Domain | 'signed']

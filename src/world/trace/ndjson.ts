@@ -3,7 +3,7 @@ import { tryParseJson } from '../../base/json.ts'
 import type { TraceRecord } from '../trace-record.ts'
 
 /** Version of the trace file format. Increment it when an old reader would misread a new file. */
-export const TRACE_SCHEMA = 4
+export const TRACE_SCHEMA = 5
 
 /** Any JSON value. */
 export type JsonValue =

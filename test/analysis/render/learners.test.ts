@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { FaultTimeline } from '../../../src/analysis/render/fault-timeline.ts'
 import { SceneBuilder } from '../../../src/analysis/render/playback/scene.ts'
 import { renderWalkthrough } from '../../../src/harness/view/walk.ts'
 import { runScenario, scenario } from '../../../src/index.ts'
@@ -27,7 +28,7 @@ test('a walkthrough shows a learner until its promotion, and the promotion once'
 test('the playground shows a learner until its promotion', () => {
   const machines = ['m1', 'm2'].map((name, index) => ({ name, ip: `10.10.10.${index + 1}` }))
   const statusAt = (seconds: number) => {
-    const builder = new SceneBuilder(machines, { registries: [], roles: {} })
+    const builder = new SceneBuilder(machines, { registries: [], roles: {} }, new FaultTimeline([]))
     const records = [...run.trace].filter(({ t }) => t <= seconds * 1e6)
     return records.reduce(
       (scene, record) => builder.next(scene, record),

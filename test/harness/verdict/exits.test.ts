@@ -314,3 +314,23 @@ test('an exit of the baseline is named as the cause, and allows that error on on
   ])
   expect(explainExits(boot('m2, m3'), intended).unexplained).toMatchObject({ machine: 'm3' })
 })
+
+describeLong('an exit long after a fault of the discovery service', () => {
+  const CLUSTER = `etcd-version: "0.4"
+cluster: { size: 2, spares: 1, bootstrap: discovery, boot-at: [0s, 20s] }
+duration: 90s`
+  const MISTYPED = [
+    '{ at: 40s, boot: { machine: m3, flags: ["-discovery=https://discovery.etcd.oi/0123"] } }',
+    '{ at: 45s, reboot: { machine: m3, flags: [] } }',
+    '{ at: 70s, isolate: m2 }',
+    '{ at: 71s, heal: true }',
+  ]
+
+  test.each([
+    ['a heal', '{ at: 0s, discovery: silent }', '{ at: 2.5s, heal: true }'],
+    ['a new state', '{ at: 0s, discovery: silent }', '{ at: 2.5s, discovery: up }'],
+    ['an early heal', '{ at: 0s, discovery: silent, duration: 60s }', '{ at: 2.5s, heal: true }'],
+  ])('is not excused if %s has ended the fault', (_, ...steps) => {
+    expect(findReason(CLUSTER, [...steps, ...MISTYPED])).toBeDefined()
+  })
+})

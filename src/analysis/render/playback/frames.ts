@@ -1,6 +1,7 @@
 import type { SimTime } from '../../../base/time.ts'
 import type { SceneHistory } from '../../../world/scene-observer.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
+import { FaultTimeline } from '../fault-timeline.ts'
 import type { PlaybackMachine } from './messages.ts'
 import { findIsolatedGroups } from './partitions.ts'
 import { isPoweredOff, type Participant, type Scene, SceneBuilder } from './scene.ts'
@@ -36,7 +37,7 @@ export function buildFrames(
   boundaries: ReadonlySet<number>,
   checkTimes: readonly SimTime[] = [],
 ): readonly Frame[] {
-  const builder = new SceneBuilder(machines, history)
+  const builder = new SceneBuilder(machines, history, new FaultTimeline(events))
   const names = new Set(machines.map(({ name }) => name))
   let scene = SceneBuilder.first(machines)
   let acting = machines[0]?.name ?? ''

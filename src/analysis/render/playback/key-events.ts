@@ -1,4 +1,3 @@
-import { isSameJson } from '../../../base/json.ts'
 import { findCurrentAt } from '../../../base/sorted.ts'
 import { capitalize } from '../../../base/text/capitalize.ts'
 import { formatElapsed } from '../../../base/text/format-time.ts'
@@ -35,7 +34,8 @@ import {
   type RequestOutcome,
   requestIdOf,
 } from '../../requests/outcome.ts'
-import { formatAction, formatBootChange, formatHealedFault } from '../format-action.ts'
+import { FaultTimeline } from '../fault-timeline.ts'
+import { formatAction, formatBootChange, formatRecovery } from '../format-action.ts'
 import {
   describeEtcdctlCall,
   describeMemberRequest,
@@ -152,8 +152,7 @@ interface ScanState {
   readonly outcomes: ReadonlyMap<string, RequestOutcome>
   /** The events at which the requests were sent, by their IDs. */
   readonly sent: Map<string, TraceRecord>
-  /** The faults that have not ended. */
-  faults: readonly Fault[]
+  readonly faults: FaultTimeline
   /** Whether a machine is powered on. A machine that has never booted has no entry. */
   readonly isOn: Map<string, boolean>
   /** When each machine last lost its power. */
@@ -197,17 +196,19 @@ export function findKeyEvents(
     outcomes: collectOutcomes(events),
     lostResponses: findLostResponses(events),
     sent: new Map(),
-    faults: [],
+    faults: new FaultTimeline(events),
     isOn: new Map([...DISCOVERY_HOSTS, ...listInitiallyOn(events)].map((host) => [host, true])),
     offSince: new Map(),
     isV04: false,
   }
   const leaseChanges = findLeaseChanges(events)
-  const partialHeals = findPartialHeals(events)
+  const partialHeals = findPartialHeals(events, state.faults)
   const isFolded = createRepetitionFilter(state.outcomes)
   const traffic = findWorkloadTraffic(events, state.outcomes)
   for (const recorded of events) {
     const { seq, t, machine, event } = recorded
+    // The caption of the step that has ended the fault covers this event.
+    if (event.kind === 'fault.ended') continue
     const id = requestIdOf(recorded) ?? ''
     const isEvidence =
       'lease' in event ? evidence.leases.has(event.lease) : evidence.requests.has(id)
@@ -353,7 +354,7 @@ function mergeFaults(state: ScanState, { seq, t, event }: TraceRecord, keyEvents
     isHealed &&
     isPowerCut(action) &&
     !isDiscoveryHost(action.machine) &&
-    !isProlonged(state, action)
+    !isProlonged(state, action, seq)
   if (!isOneWay(action) && !isPowerBack) return undefined
   const key = `${t} ${event.kind} ${action.kind}`
   const { batch } = state
@@ -434,13 +435,9 @@ function describeElectionEvent({ machine, event }: TraceRecord): string | undefi
 }
 
 function describeKeyEvent(state: ScanState, recorded: TraceRecord): string | undefined {
-  const { machine, event } = recorded
-  if (event.kind === 'action.applied') return handleAction(state, event.action)
-  if (event.kind === 'fault.healed') {
-    const ended = state.faults.find((fault) => isSameJson(fault, event.action))
-    endFaults(state, (fault) => fault === ended)
-    return describeEnd(state, event.action)
-  }
+  const { seq, machine, event } = recorded
+  if (event.kind === 'action.applied') return describeStep(state, event.action, seq)
+  if (event.kind === 'fault.healed') return describeEnd(state, event.action, seq)
   if (machine === null) return undefined
   const campaign = state.campaigns.get(machine)
   const role = state.roles.get(machine)
@@ -499,16 +496,10 @@ function describeKeyEvent(state: ScanState, recorded: TraceRecord): string | und
       return `${machine} becomes a standby${state.everMembers.has(machine) ? '' : ' because the cluster is full'}.`
     case 'machine.powered-on':
       state.isOn.set(machine, true)
-      endFaults(state, (fault) => isPowerCut(fault) && fault.machine === machine)
-      return undefined
-    case 'machine.resumed':
-      endFaults(state, (fault) => fault.kind === 'pause' && fault.machine === machine)
       return undefined
     case 'machine.crashed':
     case 'machine.powered-off':
     case 'machine.paused':
-      if (event.kind !== 'machine.paused')
-        endFaults(state, (fault) => fault.kind === 'pause' && fault.machine === machine)
       state.isOn.set(machine, event.kind === 'machine.paused')
       if (event.kind !== 'machine.paused') state.offSince.set(machine, recorded.t)
       state.campaigns.delete(machine)
@@ -685,43 +676,35 @@ function formatErrorLocation({ line, message }: ConfigRejected): string {
 
 type AppliedAction = Extract<TraceRecord['event'], { readonly kind: 'action.applied' }>['action']
 
-/** Removes the matching faults from the state, and returns them. */
-function endFaults(state: ScanState, matches: (fault: Fault) => boolean): readonly Fault[] {
-  const ended = state.faults.filter(matches)
-  state.faults = state.faults.filter((fault) => !ended.includes(fault))
-  return ended
-}
-
-function handleAction(state: ScanState, action: AppliedAction): string | undefined {
+function describeStep(state: ScanState, action: AppliedAction, seq: number): string | undefined {
   if (action.kind === 'heal') {
-    const ended = endFaults(state, ({ id }) => action.id === undefined || id === action.id)
+    const ended = state.faults
+      .endedBy(seq)
+      .filter((fault) => !(fault.kind === 'discovery' && fault.state === 'up'))
     if (ended.length === 0) return undefined
     if (action.id === undefined) return 'All faults are healed.'
     const cuts = ended.filter(isOneWay)
     const others = ended
       .filter((fault) => !isOneWay(fault))
-      .map((fault) => describeEnd(state, fault))
+      .map((fault) => describeEnd(state, fault, seq))
     return [...new Set(others), ...(cuts.length > 0 ? [describeOneWay(cuts, true)] : [])].join(' ')
   }
-  const isShown = hasEffect(state, action)
   if ((isPowerCut(action) || action.kind === 'pause') && !state.isOn.get(action.machine)) {
-    // On a machine that is already off, a crash or stop counts only if it extends an active one.
-    if (isPowerCut(action) && isProlonged(state, action)) state.faults = [...state.faults, action]
     const loss = erasesDisk(action) ? ', and loses its data' : ''
     return `${nameHost(action.machine)} is already powered off when a ${action.kind}${formatDurationSuffix(action.durationUs)} is injected${loss}.`
   }
-  if (action.kind === 'discovery') endFaults(state, ({ kind }) => kind === 'discovery')
-  if (isFault(action) && !(action.kind === 'discovery' && action.state === 'up'))
-    state.faults = [...state.faults, action]
   if (action.kind === 'wipe' && action.file === undefined && state.isOn.get(action.machine))
     return `The disk of ${action.machine} will be empty at its next start.`
-  return isShown ? describeAction(state, isFault(action) ? withoutId(action) : action) : undefined
+  if (!hasEffect(state, action, seq)) return undefined
+  return describeAction(state, isFault(action) ? withoutId(action) : action)
 }
 
 /** Whether an action changes anything by itself. A request does so only through its result. */
-function hasEffect({ isOn, faults }: ScanState, action: AppliedAction): boolean {
+function hasEffect({ isOn, faults }: ScanState, action: AppliedAction, seq: number): boolean {
   if (action.kind === 'boot') {
-    const isShuttingDown = faults.some((one) => isPowerCut(one) && one.machine === action.machine)
+    const isShuttingDown = faults
+      .activeAfter(seq)
+      .some(({ fault }) => isPowerCut(fault) && fault.machine === action.machine)
     return isOn.get(action.machine) !== true || isShuttingDown
   }
   return !isHttpTraffic(action) && action.kind !== 'select' && action.kind !== 'trigger'
@@ -749,18 +732,25 @@ function isGrant({ kind }: TraceRecord['event'], outcome: RequestOutcome | undef
   return isQueued && concludeRequest(outcome)?.kind === 'succeeded'
 }
 
-/** Whether another active fault keeps the machine of this one powered off, or paused. */
-const isProlonged = ({ faults }: ScanState, fault: Fault & { readonly machine: string }): boolean =>
-  faults.some(
-    (other) =>
-      hasProperty(other, 'outage') &&
-      other.machine === fault.machine &&
-      isPowerCut(other) === isPowerCut(fault),
-  )
+/** Whether another fault keeps the machine of this one powered off, or paused, after an event. */
+const isProlonged = (
+  { faults }: ScanState,
+  fault: Fault & { readonly machine: string },
+  seq: number,
+): boolean =>
+  faults
+    .activeAfter(seq)
+    .some(
+      ({ fault: other }) =>
+        hasProperty(other, 'outage') &&
+        other.machine === fault.machine &&
+        isPowerCut(other) === isPowerCut(fault),
+    )
 
-/** Describes the end of a fault that is no longer in `state`. */
-function describeEnd(state: ScanState, fault: Fault): string {
-  if (!hasProperty(fault, 'outage') || !isProlonged(state, fault)) return describeHealing(fault)
+/** Describes the end of a fault at an event. */
+function describeEnd(state: ScanState, fault: Fault, seq: number): string {
+  if (!hasProperty(fault, 'outage') || !isProlonged(state, fault, seq))
+    return describeHealing(fault)
   const effect = isPowerCut(fault) ? 'powered off' : 'paused'
   return `A ${fault.kind} of ${fault.machine} ends, but another fault keeps it ${effect}.`
 }
@@ -792,8 +782,7 @@ function describeHealing(fault: Fault): string {
   if (isPowerCut(fault)) return describePowerReturn([fault.machine])
   if (fault.kind === 'pause') return `${nameHost(fault.machine)} resumes.`
   if (fault.kind === 'pause-program') return `The application on ${fault.machine} resumes.`
-  if (fault.kind !== 'partition')
-    return toActionSentence(formatHealedFault(withoutId(fault)), fault)
+  if (fault.kind !== 'partition') return toActionSentence(formatRecovery(withoutId(fault)), fault)
   const [first = [], second = [], third] = fault.groups
   if (first.length === 1 && second.length > 1 && third === undefined)
     return `The partition of ${first[0]} heals.`
@@ -851,7 +840,7 @@ function describeAction(state: ScanState, action: AppliedAction): string {
       return `A client asks to remove ${action.machine}.`
     case 'discovery':
       return action.state === 'up'
-        ? toSentence(formatHealedFault(action))
+        ? toSentence(formatRecovery(action))
         : `The discovery service is unavailable${formatDurationSuffix(action.durationUs)}.`
     case 'partition': {
       const [first = [], second = []] = action.groups

@@ -1,15 +1,15 @@
 // The end of a fault is not a recovery if another fault still has the same effect. Captions and
 // walkthroughs then say so, in place of "healed".
 
-import { isSameJson } from '../../../base/json.ts'
 import type { Fault } from '../../../world/actions/action.ts'
-import { hasProperty, isFault } from '../../../world/actions/action-properties.ts'
+import { hasProperty, isHarmful } from '../../../world/actions/action-properties.ts'
 import { DISCOVERY_HOST, isDiscoveryHost } from '../../../world/host-roles.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
+import type { FaultPeriod, FaultTimeline } from '../fault-timeline.ts'
 import { formatFault } from '../format-action.ts'
 import { isOneWay, mergeOneWay } from './one-way.ts'
-import { type ActivePartition, findPartitionBetween, updatePartitions } from './partitions.ts'
-import { ServiceTracker } from './service-state.ts'
+import { findPartitionBetween, listPartitions } from './partitions.ts'
+import { applyServiceFaults } from './service-state.ts'
 
 /**
  * Returns a text for each event that ends a fault which another one overlaps, by sequence number. An
@@ -17,24 +17,33 @@ import { ServiceTracker } from './service-state.ts'
  */
 export const findPartialHeals = (
   events: Iterable<TraceRecord>,
+  faults: FaultTimeline,
 ): ReadonlyMap<number, string | undefined> =>
-  new Map([...findOtherHeals(events), ...findPartitionHeals(events)])
+  new Map([...findOtherHeals(events, faults), ...findPartitionHeals(events, faults)])
+
+/** Returns the faults that an event heals. A step that replaces a fault has a text of its own. */
+function listHealed({ seq, event }: TraceRecord, faults: FaultTimeline): readonly Fault[] {
+  const isHeal = event.kind === 'action.applied' && event.action.kind === 'heal'
+  return isHeal || event.kind === 'fault.healed' ? faults.endedBy(seq) : []
+}
+
+/** Returns the faults that were active before an event, and still are when its instant is over. */
+const listOutlasting = ({ seq, t }: TraceRecord, faults: FaultTimeline): readonly FaultPeriod[] =>
+  faults.activeAt(t).filter(({ start }) => start.seq < seq)
 
 /** Finds the instants at which partitions end although others still block some of their links. */
-function findPartitionHeals(events: Iterable<TraceRecord>) {
-  type Partitions = readonly ActivePartition[]
+function findPartitionHeals(events: Iterable<TraceRecord>, faults: FaultTimeline) {
+  type Partitions = ReturnType<typeof listPartitions>
   const heals = new Map<number, { seqs: number[]; ended: Partitions; left: Partitions }>()
-  let active: Partitions = []
   const hosts = new Set<string>()
-  for (const { t, seq, machine, event } of events) {
+  for (const record of events) {
+    const { t, seq, machine, event } = record
     if (machine !== null && event.kind === 'process.started') hosts.add(machine)
-    const left = updatePartitions(active, event)
-    if (left.length < active.length) {
-      const { seqs = [], ended = [] } = heals.get(t) ?? {}
-      const gone = active.filter((one) => !left.includes(one))
-      heals.set(t, { seqs: [...seqs, seq], ended: [...ended, ...gone], left })
-    }
-    active = left
+    const gone = listPartitions(listHealed(record, faults))
+    if (gone.length === 0) continue
+    const { seqs = [], ended = [] } = heals.get(t) ?? {}
+    const left = listPartitions(listOutlasting(record, faults).map(({ fault }) => fault))
+    heals.set(t, { seqs: [...seqs, seq], ended: [...ended, ...gone], left })
   }
   const machines = [...hosts].filter((host) => !isDiscoveryHost(host)).sort()
   const texts = new Map<number, string | undefined>()
@@ -54,50 +63,52 @@ function findPartitionHeals(events: Iterable<TraceRecord>) {
   return texts
 }
 
-/** Returns the kind of a fault and the hosts that it acts on. */
-function targetOf(fault: Fault): readonly unknown[] {
-  const { machine, host, from, to }: Partial<Record<string, unknown>> = { ...fault }
-  return [fault.kind, machine, host, from, to]
+/** Returns true if two faults are of one kind, and have a host or a link in common. */
+function overlaps(a: Fault, b: Fault): boolean {
+  if (a.kind !== b.kind) return false
+  const [one, other]: Partial<Record<string, unknown>>[] = [{ ...a }, { ...b }]
+  const intersect = (field: string) => {
+    const [first, second] = [one?.[field], other?.[field]]
+    return first === '*' ? second : second === '*' || first === second ? first : null
+  }
+  const [machine, host, from, to] = ['machine', 'host', 'from', 'to'].map(intersect)
+  // The packets from m1 to "*" and those from "*" to m1 share no link.
+  const isLoop = isOneWay(a) && from === to && from !== '*'
+  return ![machine, host, from, to].includes(null) && !isLoop
 }
 
 /**
  * Finds the ends of other faults that one of the same kind, on the same hosts, outlasts. Crashes, stops
- * and pauses are left out, because `key-events.ts` and the lanes of `walk` follow those.
+ * and pauses are left out, because `key-events.ts` and the lanes of `walk` describe those.
  */
-function findOtherHeals(events: Iterable<TraceRecord>) {
+function findOtherHeals(events: Iterable<TraceRecord>, faults: FaultTimeline) {
   const texts = new Map<number, string>()
-  const service = new ServiceTracker()
-  let active: readonly Fault[] = []
   for (const record of events) {
-    const { seq, event } = record
-    const isServiceUp = service.next(record) === 'up'
-    if (event.kind !== 'action.applied' && event.kind !== 'fault.healed') continue
-    const { action } = event
-    if (hasProperty(action, 'outage') || action.kind === 'partition') continue
     // `tamper-response` acts on one response only, so an active one may have no effect any more.
-    if (action.kind === 'tamper-response') continue
-    if (event.kind === 'action.applied' && isFault(action)) {
-      // A new state of a host replaces the former one.
-      const isReplaced = (one: Fault) =>
-        one.kind === 'host' && isSameJson(targetOf(one), targetOf(action))
-      active = [...active.filter((one) => !isReplaced(one)), action]
-      continue
+    const healed = listHealed(record, faults).filter(
+      (fault) =>
+        !hasProperty(fault, 'outage') &&
+        fault.kind !== 'partition' &&
+        fault.kind !== 'tamper-response',
+    )
+    if (healed.length === 0) continue
+    const left = listOutlasting(record, faults)
+    const other = left.find(
+      ({ fault }) => isHarmful(fault) && healed.some((one) => overlaps(one, fault)),
+    )?.fault
+    if (healed.every(({ kind }) => kind === 'discovery')) {
+      const isHostOut = left.some(
+        ({ fault }) => hasProperty(fault, 'outage') && fault.machine === DISCOVERY_HOST,
+      )
+      if (isHostOut || applyServiceFaults('up', left) !== 'up')
+        texts.set(record.seq, SERVICE_STAYS_UNAVAILABLE)
+    } else if (other !== undefined) {
+      const [shown = other] = isOneWay(other) ? mergeOneWay([other], false) : []
+      texts.set(record.seq, `a fault ends, but another is still active: ${formatFault(shown)}`)
     }
-    const ended =
-      action.kind === 'heal'
-        ? active.filter(({ id }) => action.id === undefined || id === action.id)
-        : active.filter((one) => isSameJson(one, action)).slice(0, 1)
-    active = active.filter((one) => !ended.includes(one))
-    const [fault] = event.kind === 'fault.healed' ? [event.action] : ended
-    if (fault === undefined || ended.length > 1) continue
-    if (fault.kind === 'discovery') {
-      if (!isServiceUp)
-        texts.set(seq, 'a fault of the discovery service ends, but another keeps it unavailable')
-      continue
-    }
-    const other = active.find((one) => isSameJson(targetOf(one), targetOf(fault)))
-    const [shown] = other && isOneWay(other) ? mergeOneWay([other], false) : [other]
-    if (shown) texts.set(seq, `a fault ends, but another is still active: ${formatFault(shown)}`)
   }
   return texts
 }
+
+const SERVICE_STAYS_UNAVAILABLE =
+  'a fault of the discovery service ends, but another keeps it unavailable'

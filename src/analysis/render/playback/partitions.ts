@@ -1,6 +1,5 @@
-import { isSameJson } from '../../../base/json.ts'
+import type { Fault } from '../../../world/actions/action.ts'
 import { DISCOVERY_HOST } from '../../../world/host-roles.ts'
-import type { TraceRecord } from '../../../world/trace-record.ts'
 
 /** An active network partition. */
 export interface ActivePartition {
@@ -14,30 +13,11 @@ export interface ActivePartition {
   readonly isOneWay: boolean
 }
 
-type Event = TraceRecord['event']
-type AppliedAction = Extract<Event, { readonly kind: 'action.applied' | 'fault.healed' }>['action']
+/** Returns the partitions among some faults. */
+export const listPartitions = (faults: readonly Fault[]): readonly ActivePartition[] =>
+  faults.flatMap((fault) => toPartition(fault) ?? [])
 
-/**
- * Returns the partitions that are active after an event. Events that cannot affect them return the
- * same array.
- */
-export function updatePartitions(
-  partitions: readonly ActivePartition[],
-  event: Event,
-): readonly ActivePartition[] {
-  if (event.kind !== 'action.applied' && event.kind !== 'fault.healed') return partitions
-  const { action } = event
-  if (action.kind === 'heal' && partitions.length > 0) {
-    return action.id === undefined ? [] : partitions.filter(({ id }) => id !== action.id)
-  }
-  const partition = toPartition(action)
-  if (partition === undefined) return partitions
-  if (event.kind === 'action.applied') return [...partitions, partition]
-  const healedIndex = partitions.findIndex((one) => isSameJson(one, partition))
-  return partitions.filter((_, position) => position !== healedIndex)
-}
-
-function toPartition(action: AppliedAction): ActivePartition | undefined {
+function toPartition(action: Fault): ActivePartition | undefined {
   if (action.kind === 'partition') return { id: action.id, groups: action.groups, isOneWay: false }
   if (action.kind !== 'partition-oneway') return undefined
   return { id: action.id, groups: [[action.from], [action.to]], isOneWay: true }

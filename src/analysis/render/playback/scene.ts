@@ -1,3 +1,4 @@
+import { isSameJson } from '../../../base/json.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { readCommand } from '../../../etcd/etcdctl/command-line.ts'
 import type { EtcdctlEvent } from '../../../etcd/etcdctl/event.ts'
@@ -11,11 +12,12 @@ import type {
 } from '../../../world/scene-observer.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { Learners } from '../../health/learners.ts'
+import type { FaultPeriod, FaultTimeline } from '../fault-timeline.ts'
 import { formatDiscoveryFailure } from '../format-event.ts'
 import { classifyExchange } from '../format-http.ts'
 import { MessageTracker, type PlaybackMachine, type PlaybackMessage } from './messages.ts'
-import { type ActivePartition, updatePartitions } from './partitions.ts'
-import { type ServiceState, ServiceTracker } from './service-state.ts'
+import { type ActivePartition, listPartitions } from './partitions.ts'
+import { applyServiceFaults, type ServiceState, updateServiceHost } from './service-state.ts'
 
 /** Determines the line style of a machine, both in the diagram and on the timeline. */
 export type ParticipantState =
@@ -110,7 +112,10 @@ export class SceneBuilder {
   /** The samples that no scene has shown yet, newest first. */
   private readonly registries: RegistrySample[]
   private readonly roles: SceneHistory['roles']
-  private readonly serviceTracker = new ServiceTracker()
+  private readonly faults: FaultTimeline
+  /** The faults that the latest scene shows. */
+  private active: readonly FaultPeriod[] = []
+  private serviceHost: ServiceState = 'up'
   private readonly learners = new Learners()
   /** The state of each paused machine before the pause. */
   private readonly paused = new Map<string, Participant>()
@@ -119,7 +124,12 @@ export class SceneBuilder {
   /** The statuses to show before and after a lock or election is won, by etcdctl command ID. */
   private readonly lockStatuses = new Map<string, readonly [string, string]>()
 
-  constructor(machines: readonly PlaybackMachine[], { registries, roles }: SceneHistory) {
+  constructor(
+    machines: readonly PlaybackMachine[],
+    { registries, roles }: SceneHistory,
+    faults: FaultTimeline,
+  ) {
+    this.faults = faults
     this.roles = roles
     this.messages = new MessageTracker(machines)
     this.machines = machines
@@ -148,8 +158,7 @@ export class SceneBuilder {
     let { registry } = before
     while ((this.registries.at(-1)?.seq ?? Number.POSITIVE_INFINITY) <= recorded.seq)
       registry = this.registries.pop()?.rows ?? registry
-    const partitions = updatePartitions(before.partitions, recorded.event)
-    const service = this.serviceTracker.next(recorded)
+    const { partitions, service } = this.showFaults(before, recorded)
     const isSame =
       updated === actor &&
       registry === before.registry &&
@@ -167,6 +176,20 @@ export class SceneBuilder {
         ? before.actors
         : { ...before.actors, [machine]: updated }
     return { t, actors, registry, service, partitions, message: message ?? kept }
+  }
+
+  /** Returns the parts of a scene that show faults, as they are after an event. */
+  private showFaults(before: Scene, record: TraceRecord): Pick<Scene, 'partitions' | 'service'> {
+    const active = this.faults.activeAfter(record.seq)
+    const serviceHost = updateServiceHost(this.serviceHost, record)
+    if (active === this.active && serviceHost === this.serviceHost) return before
+    this.active = active
+    this.serviceHost = serviceHost
+    const partitions = listPartitions(active.map(({ fault }) => fault))
+    return {
+      partitions: isSameJson(partitions, before.partitions) ? before.partitions : partitions,
+      service: applyServiceFaults(serviceHost, active),
+    }
   }
 
   /** Updates a participant, and keeps the mark of a blocked backend on a member whose role changes. */

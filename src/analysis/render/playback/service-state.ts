@@ -1,12 +1,10 @@
-import { isSameJson } from '../../../base/json.ts'
-import type { Action } from '../../../world/actions/action.ts'
+import type { Fault } from '../../../world/actions/action.ts'
 import { DISCOVERY_HOST } from '../../../world/host-roles.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
+import type { FaultPeriod } from '../fault-timeline.ts'
 
 /** `off`: the host at the discovery URL has no power. `down`: it has, but a fault keeps it from serving. */
 export type ServiceState = 'up' | 'down' | 'off'
-
-type ServiceFault = Extract<Action, { readonly kind: 'discovery' | 'host' }>
 
 const STATE_AFTER: Partial<Record<TraceRecord['event']['kind'], ServiceState>> = {
   'machine.crashed': 'off',
@@ -16,29 +14,27 @@ const STATE_AFTER: Partial<Record<TraceRecord['event']['kind'], ServiceState>> =
   'machine.resumed': 'up',
 }
 
-/** Follows the discovery service through the events of a run. */
-export class ServiceTracker {
-  private host: ServiceState = 'up'
-  private faults: readonly ServiceFault[] = []
+/** Returns the state of the discovery service's host after an event, without regard to `applyServiceFaults`. */
+export const updateServiceHost = (before: ServiceState, { machine, event }: TraceRecord) =>
+  machine === DISCOVERY_HOST ? (STATE_AFTER[event.kind] ?? before) : before
 
-  /** Returns the state after an event. */
-  next({ machine, event }: TraceRecord): ServiceState {
-    if (machine === DISCOVERY_HOST) this.host = STATE_AFTER[event.kind] ?? this.host
-    if (event.kind === 'fault.healed') this.end((fault) => isSameJson(fault, event.action))
-    if (event.kind === 'action.applied') this.apply(event.action)
-    return this.host === 'up' && this.faults.length > 0 ? 'down' : this.host
-  }
-
-  private apply(action: Action): void {
-    if (action.kind === 'heal') this.end(({ id }) => action.id === undefined || id === action.id)
-    if (action.kind !== 'discovery' && !(action.kind === 'host' && action.host === DISCOVERY_HOST))
-      return
-    // A new state of the service or of its host replaces the former one.
-    this.end(({ kind }) => kind === action.kind)
-    if (action.state !== 'up') this.faults = [...this.faults, action]
-  }
-
-  private end(matches: (fault: ServiceFault) => boolean): void {
-    this.faults = this.faults.filter((fault) => !matches(fault))
-  }
+/** Returns the state of the service. Of several faults that set the state of a host, the latest applies. */
+export function applyServiceFaults(
+  host: ServiceState,
+  active: readonly FaultPeriod[],
+): ServiceState {
+  const faults = active.map(({ fault }) => fault).filter(isServiceFault)
+  const network = faults.at(-1)
+  // The storage and the name of the service stay down even if a later fault brings its host up.
+  const inner = faults.findLast(({ kind }) => kind === 'discovery')
+  const isDown =
+    (network?.state ?? 'up') !== 'up' ||
+    inner?.state === 'storage-down' ||
+    inner?.state === 'unknown-host'
+  return host === 'up' && isDown ? 'down' : host
 }
+
+const isServiceFault = (
+  fault: Fault,
+): fault is Extract<Fault, { readonly kind: 'discovery' | 'host' }> =>
+  fault.kind === 'discovery' || (fault.kind === 'host' && fault.host === DISCOVERY_HOST)

@@ -16,7 +16,8 @@ import {
   keyRequestOf,
   type RequestOutcome,
 } from '../../requests/outcome.ts'
-import { formatAction, formatHealedFault, isShownAsNote } from '../format-action.ts'
+import { FaultTimeline } from '../fault-timeline.ts'
+import { formatAction, formatHealedFault, formatRecovery, isShownAsNote } from '../format-action.ts'
 import {
   describeEtcdctlCall,
   type EtcdctlCall,
@@ -139,7 +140,10 @@ export function buildWalkRows(
     owners: new Map(),
     removed: new Set(),
     removals: findRemovals(events),
-    faultTexts: new Map([...findOneWayTexts(events), ...findPartialHeals(events)]),
+    faultTexts: new Map([
+      ...findOneWayTexts(events),
+      ...findPartialHeals(events, new FaultTimeline(events)),
+    ]),
     isServiceShown: events.some(
       ({ machine }) => isDiscoveryHost(machine) && machine !== DISCOVERY_HOST,
     ),
@@ -377,7 +381,7 @@ function toRow(state: RowState, recorded: TraceRecord): WalkRow | undefined {
       return { kind: 'note', t, text: `! ${formatAction(event.action)}`, style: 'plain' }
     case 'fault.healed':
       if (!isShownAsNote(event.action)) return undefined
-      return { kind: 'note', t, text: `! ${formatHealedFault(event.action)}`, style: 'plain' }
+      return { kind: 'note', t, text: `! ${formatRecovery(event.action)}`, style: 'plain' }
     default:
       return toMarkerRow(state, recorded)
   }

@@ -16,6 +16,7 @@ import { locateNames, type ResolveContext, validateHostName } from './context.ts
 const MACHINELESS_KINDS: ReadonlyMap<string, string> = new Map([
   ['action.applied', 'action.machine'],
   ['fault.healed', 'action.machine'],
+  ['fault.ended', 'action.machine'],
   ['link.dropping', 'from'],
   ['link.delivering', 'from'],
 ])

@@ -1,24 +1,18 @@
 import { expect, test } from 'vitest'
 import {
-  type ActivePartition,
   findIsolatedGroups,
   findPartitionBetween,
-  updatePartitions,
+  listPartitions,
 } from '../../../../src/analysis/render/playback/partitions.ts'
-import type { Action } from '../../../../src/world/actions/action.ts'
+import type { Fault } from '../../../../src/world/actions/action.ts'
 
-function after(...actions: readonly Action[]): readonly ActivePartition[] {
-  return actions.reduce<readonly ActivePartition[]>(
-    (partitions, action) => updatePartitions(partitions, { kind: 'action.applied', action }),
-    [],
-  )
-}
+const after = (...faults: readonly Fault[]) => listPartitions(faults)
 
 /** Creates machines with the given terms; null means powered off. */
 const actorsOf = (...terms: readonly (number | null)[]) =>
   Object.fromEntries(terms.map((term, position) => [`m${position + 1}`, { term }]))
 
-const link = (one: string, other: string): Action => ({
+const link = (one: string, other: string): Fault => ({
   kind: 'partition',
   groups: [[one], [other]],
   id: `${one} and ${other}`,
@@ -51,21 +45,4 @@ test('supports a one-way partition from one machine to all others', () => {
   expect(findPartitionBetween(partitions, 'm1', 'm3')).toBeDefined()
   expect(findPartitionBetween(partitions, 'm3', 'm1')).toBeUndefined()
   expect(findPartitionBetween(partitions, 'm2', 'm3')).toBeUndefined()
-})
-
-test('heals partitions by ID, all at once, or when their duration ends', () => {
-  const partitions = after(link('m1', 'm2'), {
-    kind: 'partition-oneway',
-    from: 'm1',
-    to: 'm3',
-    durationUs: 5,
-  })
-  const over = { kind: 'partition-oneway', from: 'm1', to: 'm3', durationUs: 5 } as const
-
-  expect(updatePartitions(partitions, { kind: 'fault.healed', action: over })).toEqual(
-    after(link('m1', 'm2')),
-  )
-  expect(after(link('m1', 'm2'), { kind: 'heal', id: 'm1 and m2' })).toEqual([])
-  expect(after(link('m1', 'm2'), { kind: 'heal', id: 'another' })).toHaveLength(1)
-  expect(after(link('m1', 'm2'), { kind: 'heal' })).toEqual([])
 })
