@@ -58,15 +58,15 @@ test('the trace and the effects agree with the active faults of the world', () =
   fc.assert(property, { numRuns: propertyRuns(100) })
 })
 
-test('a permanent change of a clock lasts until a heal, and so does a timed one that it absorbs', () => {
+test('a permanent change of a clock ends the earlier ones, and lasts until a heal', () => {
   const skew = 'clock-skew: { machine: m1, by: 1s }'
   const run = start([`${skew}, duration: 1.5s`, skew, 'reboot: m1', 'heal: true'])
   run.runToEnd()
 
   const skews = run.world.effects.all.filter(({ action }) => action.kind === 'clock-skew')
-  expect(skews.map(findEnd)).toEqual([seconds(4), seconds(4)])
+  expect(skews.map(findEnd)).toEqual([seconds(2), seconds(4)])
   expect(new FaultTimeline(run.trace).periods.map(({ end }) => end?.t)).toEqual([
-    seconds(4),
+    seconds(2),
     seconds(4),
   ])
 })

@@ -177,6 +177,7 @@ duration: 13s`
 
 test.each([
   ['discovery: silent', 'discovery: refusing', 'keeps it unavailable'],
+  ['discovery: silent', 'host: { host: discovery, state: refusing }', 'keeps it unavailable'],
   ['crash: discovery', 'discovery: refusing', 'keeps it unavailable'],
   [
     'delay: { from: "*", to: m2, by: 5ms }',
@@ -211,6 +212,16 @@ duration: 13s`
 
   expect(await walk(scenario)).toContain('healed')
   expect(await walk(scenario)).not.toContain('another')
+})
+
+test('a firewall of one port heals beside that of another', async () => {
+  const text = await walk(`cluster: 3
+steps:
+  - { at: 10s, firewall: { from: "*", to: m1, port: 2379 }, duration: 9s, allow-failure: true }
+  - { at: 11s, firewall: { from: m2, to: m1, port: 2380 }, duration: 1s, allow-failure: true }
+duration: 13s`)
+
+  expect(text).toContain('healed: firewall')
 })
 
 test('a revoked lease is gone at the caption of its revocation', () => {

@@ -6,6 +6,7 @@ import { type SimTime, seconds } from '../../base/time.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
 import { endsEtcd, isHarmful } from '../../world/actions/action-properties.ts'
 import { type Effect, findEnd, isEffective } from '../../world/actions/effects.ts'
+import { suspends } from '../../world/actions/hosts.ts'
 import { listHosts } from '../../world/actions/role-aliases.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
 import { type RunView, recordsOf } from './run-view.ts'
@@ -29,20 +30,38 @@ export const findRecovery = (run: RunView, host: string, after: SimTime): SimTim
 
 /** Lists the harmful steps that had an effect. */
 export function listDisturbances(run: RunView): readonly Disturbance[] {
-  return run.world.effects.all.flatMap((effect) => {
-    const { action, origin, at: from } = effect
+  const { all } = run.world.effects
+  return all.flatMap((effect, index) => {
+    const { action, origin, at } = effect
     if (!isHarmful(action) || action.kind === 'expire' || !isEffective(effect)) return []
-    const endsAt = endsEtcd(action) ? from : findEnd(effect)
-    const until = endsAt + maxStallAfter(endsAt - from)
     // No event says when an application serves again.
     const isOfApp = (host: string) =>
       (action.kind === 'kill' && !isEtcd(action.program)) || !runsEtcd(run, host)
     const recoveries = (endsEtcd(action) ? listHosts(action) : []).map((host) =>
-      isOfApp(host) ? findEnd(effect) + SETTLE_US : findRecovery(run, host, from),
+      isOfApp(host) ? findEnd(effect) + SETTLE_US : findRecovery(run, host, at),
     )
-    const cause = { at: from, text: formatAction(action) }
-    return { action, origin, cause, from, until, recoveredAt: Math.max(until, ...recoveries) }
+    const cause = { at, text: formatAction(action) }
+    return listPeriods(effect, all.slice(index + 1)).map(([from, end]) => {
+      const until = end + maxStallAfter(end - from)
+      return { action, origin, cause, from, until, recoveredAt: Math.max(until, ...recoveries) }
+    })
   })
+}
+
+/** Returns when an effect has acted: from its start to its end, except while a later step has suspended it. */
+function listPeriods(effect: Effect, following: readonly Effect[]) {
+  const { action, at } = effect
+  if (endsEtcd(action)) return [[at, at] as const]
+  const end = findEnd(effect)
+  const periods: (readonly [SimTime, SimTime])[] = []
+  let from = at
+  for (const later of following) {
+    if (later.at >= end) break
+    if (!suspends(later.action, action)) continue
+    if (later.at > from) periods.push([from, later.at])
+    from = Math.max(from, findEnd(later))
+  }
+  return from < end || from === at ? [...periods, [from, end] as const] : periods
 }
 
 const runsEtcd = (run: RunView, host: string): boolean =>

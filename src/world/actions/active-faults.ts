@@ -43,7 +43,7 @@ export function recordExpiry(core: Core, { number, action }: ActiveFault): void 
 }
 
 /** Records any other end of a fault, in its effect and in the trace. */
-export function recordEarlyEnd(core: Core, { number, action }: Omit<ActiveFault, 'since'>): void {
+export function recordEarlyEnd(core: Core, { number, action }: ActiveFault): void {
   const { cause, step } = core
   core.effects.end(number, core.now)
   core.record(null, { kind: 'fault.ended', action, endedBy: step } satisfies FaultEnded)

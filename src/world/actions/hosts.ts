@@ -40,13 +40,21 @@ export function updateHostState(core: Core, action: HostState): void {
   if (host.mode !== 'hanging') resetUnreadConnections(core.network, core, number)
 }
 
+/** Returns true if an action keeps a host up for as long as it lasts, in spite of an earlier fault. */
+export function suspends(later: Action, earlier: Action): boolean {
+  if ((later.kind !== 'host' && later.kind !== 'discovery') || later.state !== 'up') return false
+  // Only another `discovery` step restores the storage or the name of the service.
+  if (modeOf(earlier) === 'up' && later.kind !== earlier.kind) return false
+  return hostOf(later) === hostOf(earlier)
+}
+
 /** Returns the host whose state a fault sets, or undefined for other kinds of fault. */
-function hostOf(action: Fault): string | undefined {
+function hostOf(action: Action): string | undefined {
   if (action.kind === 'host') return action.host
   return action.kind === 'discovery' ? DISCOVERY_HOST : undefined
 }
 
-function modeOf(action: Fault): HostMode {
+function modeOf(action: Action): HostMode {
   if (action.kind !== 'host' && action.kind !== 'discovery') return 'up'
   const { state } = action
   return state === 'storage-down' || state === 'unknown-host' ? 'up' : state

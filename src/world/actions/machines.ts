@@ -91,14 +91,15 @@ export function endPause(core: Core, { machine }: Of<'pause'>): void {
 }
 
 /** Applies a clock skew, either permanently or for as long as the fault is active. */
-export function startSkew(core: Core, action: Of<'clock-skew'>): void {
+export function startSkew(core: Core, action: Of<'clock-skew'>, number: number): void {
   const machine = core.machineByName(action.machine)
   if (!isPermanentFault(action)) {
     adjustClock(core, machine)
     return
   }
-  // These skews become part of the base clock, so they last until `resetClocks`.
+  // The skew becomes part of the base clock. It is no active fault, but lasts until `resetClocks`.
   removeFaults(core, (fault) => changesClock(fault, machine))
+  recordSkewEnds(core, (skew) => skew.number !== number && skew.action.machine === machine.name)
   skewClock(core, machine, action.byUs, action.driftPpm)
   machine.baseClock = machine.clock
 }
@@ -113,9 +114,7 @@ export function endSkew(core: Core, action: Of<'clock-skew'>): void {
  * so healing the active faults does not end them.
  */
 export function resetClocks(core: Core): void {
-  for (const [index, { action, endedAt }] of core.effects.all.entries())
-    if (action.kind === 'clock-skew' && endedAt === null)
-      recordEarlyEnd(core, { number: index + 1, action })
+  recordSkewEnds(core, () => true)
   for (const machine of core.machines) {
     if (machine.baseClock === TRUE_CLOCK) continue
     machine.baseClock = TRUE_CLOCK
@@ -124,6 +123,15 @@ export function resetClocks(core: Core): void {
 }
 
 type ActiveSkew = ActiveFault & { readonly action: Of<'clock-skew'> }
+
+/** Records the end of the matching skews that have not ended, whether they are permanent or not. */
+function recordSkewEnds(core: Core, matches: (skew: ActiveSkew) => boolean): void {
+  for (const [index, { action, at, endedAt }] of core.effects.all.entries()) {
+    if (action.kind !== 'clock-skew' || endedAt !== null) continue
+    const skew = { number: index + 1, since: at, action }
+    if (matches(skew)) recordEarlyEnd(core, skew)
+  }
+}
 
 const changesClock = (fault: ActiveFault, { name }: Machine): fault is ActiveSkew =>
   fault.action.kind === 'clock-skew' && fault.action.machine === name

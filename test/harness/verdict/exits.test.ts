@@ -319,6 +319,7 @@ describeLong('an exit long after a fault of the discovery service', () => {
   const CLUSTER = `etcd-version: "0.4"
 cluster: { size: 2, spares: 1, bootstrap: discovery, boot-at: [0s, 20s] }
 duration: 90s`
+  const HOST_UP = 'host: { host: discovery, state: up }'
   const MISTYPED = [
     '{ at: 40s, boot: { machine: m3, flags: ["-discovery=https://discovery.etcd.oi/0123"] } }',
     '{ at: 45s, reboot: { machine: m3, flags: [] } }',
@@ -330,7 +331,18 @@ duration: 90s`
     ['a heal', '{ at: 0s, discovery: silent }', '{ at: 2.5s, heal: true }'],
     ['a new state', '{ at: 0s, discovery: silent }', '{ at: 2.5s, discovery: up }'],
     ['an early heal', '{ at: 0s, discovery: silent, duration: 60s }', '{ at: 2.5s, heal: true }'],
+    ['a named state', '{ at: 0s, discovery: silent }', '{ at: 2.5s, discovery: up, as: up }'],
+    ['a state of the host', '{ at: 0s, discovery: silent }', `{ at: 2.5s, ${HOST_UP} }`],
   ])('is not excused if %s has ended the fault', (_, ...steps) => {
     expect(findReason(CLUSTER, [...steps, ...MISTYPED])).toBeDefined()
+  })
+
+  test.each([
+    ['has returned', 'silent', 'discovery: up, duration: 5s'],
+    ['is one that the host does not decide', 'unknown-host', HOST_UP],
+  ])('is excused by a fault that %s', (_, state, up) => {
+    const steps = [`{ at: 30s, discovery: ${state} }`, `{ at: 31s, ${up} }`]
+    const boot = ['{ at: 40s, boot: m3 }', '{ at: 71s, heal: true }']
+    expect(findReason(CLUSTER, [...steps, ...boot])).toBeUndefined()
   })
 })

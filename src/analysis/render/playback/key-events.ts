@@ -790,7 +790,12 @@ function describeHealing(fault: Fault): string {
 }
 
 const formatSides = (groups: readonly (readonly string[])[]): string =>
-  groups.map((group) => group.filter((host) => !isDiscoveryHost(host)).join(', ')).join(' | ')
+  groups
+    .map(
+      (group) =>
+        group.filter((host) => !isDiscoveryHost(host)).join(', ') || 'the discovery service',
+    )
+    .join(' | ')
 
 const DISK_LOSSES = {
   kept: '',

@@ -9,7 +9,7 @@ import type { FaultPeriod, FaultTimeline } from '../fault-timeline.ts'
 import { formatFault } from '../format-action.ts'
 import { isOneWay, mergeOneWay } from './one-way.ts'
 import { findPartitionBetween, listPartitions } from './partitions.ts'
-import { applyServiceFaults } from './service-state.ts'
+import { applyServiceFaults, isServiceFault } from './service-state.ts'
 
 /**
  * Returns a text for each event that ends a fault which another one overlaps, by sequence number. An
@@ -63,18 +63,21 @@ function findPartitionHeals(events: Iterable<TraceRecord>, faults: FaultTimeline
   return texts
 }
 
-/** Returns true if two faults are of one kind, and have a host or a link in common. */
+/** The fields that say what a fault acts on. One that is absent or `*` matches everything. */
+const TARGET_FIELDS = ['from', 'to', 'machine', 'host', 'port', 'name'] as const
+
+/** Returns true if two faults are of one kind, and have a target in common, such as a host or a link. */
 function overlaps(a: Fault, b: Fault): boolean {
   if (a.kind !== b.kind) return false
   const [one, other]: Partial<Record<string, unknown>>[] = [{ ...a }, { ...b }]
-  const intersect = (field: string) => {
-    const [first, second] = [one?.[field], other?.[field]]
+  const shared = TARGET_FIELDS.map((field) => {
+    const [first, second] = [one?.[field] ?? '*', other?.[field] ?? '*']
     return first === '*' ? second : second === '*' || first === second ? first : null
-  }
-  const [machine, host, from, to] = ['machine', 'host', 'from', 'to'].map(intersect)
+  })
+  const [from, to] = shared
   // The packets from m1 to "*" and those from "*" to m1 share no link.
-  const isLoop = isOneWay(a) && from === to && from !== '*'
-  return ![machine, host, from, to].includes(null) && !isLoop
+  const isLoop = from === to && from !== '*'
+  return !shared.includes(null) && !isLoop
 }
 
 /**
@@ -92,23 +95,24 @@ function findOtherHeals(events: Iterable<TraceRecord>, faults: FaultTimeline) {
         fault.kind !== 'tamper-response',
     )
     if (healed.length === 0) continue
-    const left = listOutlasting(record, faults)
-    const other = left.find(
+    if (healed.every(isServiceFault)) {
+      if (keepsServiceDown(faults.activeAfter(record.seq)))
+        texts.set(record.seq, SERVICE_STAYS_UNAVAILABLE)
+      continue
+    }
+    const other = listOutlasting(record, faults).find(
       ({ fault }) => isHarmful(fault) && healed.some((one) => overlaps(one, fault)),
     )?.fault
-    if (healed.every(({ kind }) => kind === 'discovery')) {
-      const isHostOut = left.some(
-        ({ fault }) => hasProperty(fault, 'outage') && fault.machine === DISCOVERY_HOST,
-      )
-      if (isHostOut || applyServiceFaults('up', left) !== 'up')
-        texts.set(record.seq, SERVICE_STAYS_UNAVAILABLE)
-    } else if (other !== undefined) {
-      const [shown = other] = isOneWay(other) ? mergeOneWay([other], false) : []
-      texts.set(record.seq, `a fault ends, but another is still active: ${formatFault(shown)}`)
-    }
+    if (other === undefined) continue
+    const [shown = other] = isOneWay(other) ? mergeOneWay([other], false) : []
+    texts.set(record.seq, `a fault ends, but another is still active: ${formatFault(shown)}`)
   }
   return texts
 }
+
+const keepsServiceDown = (active: readonly FaultPeriod[]): boolean =>
+  applyServiceFaults('up', active) !== 'up' ||
+  active.some(({ fault }) => hasProperty(fault, 'outage') && fault.machine === DISCOVERY_HOST)
 
 const SERVICE_STAYS_UNAVAILABLE =
   'a fault of the discovery service ends, but another keeps it unavailable'

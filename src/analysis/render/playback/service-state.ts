@@ -34,7 +34,7 @@ export function applyServiceFaults(
   return host === 'up' && isDown ? 'down' : host
 }
 
-const isServiceFault = (
+export const isServiceFault = (
   fault: Fault,
 ): fault is Extract<Fault, { readonly kind: 'discovery' | 'host' }> =>
   fault.kind === 'discovery' || (fault.kind === 'host' && fault.host === DISCOVERY_HOST)
