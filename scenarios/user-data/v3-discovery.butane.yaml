@@ -11,6 +11,8 @@ systemd:
             Requires=coreos-metadata.service
             After=coreos-metadata.service
             [Service]
+            # Flatcar ships etcd 3.5, which has no v3 discovery.
+            Environment=ETCD_IMAGE_TAG=v3.6.14
             EnvironmentFile=/run/metadata/flatcar
             ExecStart=
             ExecStart=/usr/lib/coreos/etcd-wrapper $ETCD_OPTS \

@@ -863,7 +863,7 @@ Machines and user-data:
   containers:
     direction: safer
     when: etcd runs in a container, or through `etcd-wrapper`
-    etcd: The image has to be pulled, and the container can have its own network and files. The wrapper has a default tag
+    etcd: The image has to be pulled, and the container can have its own network and files. The wrapper's default tag depends on the release of Flatcar
     simulator: The image is always there. etcd runs in the foreground with the host's network and disk, by default in the machine's version. It also finds a certificate that is not mounted
     evidence: source
   unread-unit-settings:

@@ -37,6 +37,11 @@ interface Setup {
    */
   readonly etcdVersion: EtcdVersion | undefined
   /**
+   * True if it runs `etcd-wrapper` without a tag. That etcd has the version of its machine, so the
+   * version that it implies prevails over those of other images, which keep their own.
+   */
+  readonly runsFlatcarImage: boolean
+  /**
    * True if the machine may be meant to run etcd although no command does: its user-data has errors
    * and sets up no unit, or starts etcd through a shell or a wrapper, which is not simulated.
    */
@@ -66,9 +71,17 @@ export const readSetup = memoize((userData: string): Setup => {
   const isUnclear = hasWrapper || (hasErrors && names.length === 0)
   // A unit that starts outweighs one that is only configured.
   const active = loadUnits(started, files).filter((unit) => listUnitEtcds(unit, files).length > 0)
-  const etcdVersion = inferVersion(userData, active.length > 0 ? active : units, files)
-  return { commands, files, etcdVersion, isUnclear }
+  const deciding = active.length > 0 ? active : units
+  const runsFlatcarImage = deciding.some((unit) => listUnitEtcds(unit, files).some(isFlatcarImage))
+  const etcdVersion = inferVersion(userData, deciding, files, runsFlatcarImage)
+  return { commands, files, etcdVersion, runsFlatcarImage, isUnclear }
 })
+
+/** The version of the default `ETCD_IMAGE_TAG`. Source: flatcar/scripts, etcd-member.service. */
+export const FLATCAR_ETCD_VERSION: EtcdVersion = '3.5'
+
+const isFlatcarImage = ({ executable, imageTag }: EtcdCommand): boolean =>
+  executable === 'etcd-wrapper' && imageTag === undefined
 
 /** etcd 0.4 has none of these, and other machines cannot reach a later version without one. */
 const V3_SETTINGS = ['listen-client-urls', 'listen-peer-urls', 'config-file']
@@ -77,21 +90,25 @@ function inferVersion(
   userData: string,
   units: readonly UnitDefinition[],
   files: Files,
+  runsFlatcarImage: boolean,
 ): EtcdVersion | undefined {
   const { text } = decompressUserData(userData)
   const ofSection = findVersionOfSection(text)
   const versions = units.flatMap((unit) =>
-    listUnitEtcds(unit, files).map(({ etcdVersion, executable, imageTag, args, env }) => {
+    listUnitEtcds(unit, files).map((command) => {
+      if (isFlatcarImage(command)) return FLATCAR_ETCD_VERSION
+      const { etcdVersion, imageTag, args, env } = command
       // Ignition implies etcd 3.x, because no operating system image ships both Ignition and etcd 0.4.
       if (isForIgnition(text))
         return etcdVersion && hasV3Api(etcdVersion) ? etcdVersion : DEFAULT_ETCD_VERSION
       if (etcdVersion !== undefined) return etcdVersion
-      if (executable === 'etcd-wrapper' || imageTag !== undefined) return DEFAULT_ETCD_VERSION
+      if (imageTag !== undefined) return DEFAULT_ETCD_VERSION
       const isForV3 = V3_SETTINGS.some((flag) => readSetting(flag, args, env) !== undefined)
       return isCoreOsEtcd(unit, files) && !isForV3 ? '0.4' : ofSection
     }),
   )
   if (versions.includes('0.4')) return '0.4'
+  if (runsFlatcarImage) return FLATCAR_ETCD_VERSION
   return new Set(versions).size > 1 ? DEFAULT_ETCD_VERSION : (versions[0] ?? ofSection)
 }
 

@@ -150,16 +150,25 @@ describe('cluster.user-data', () => {
     ['3.4', 'flatcar-document.butane.yaml'],
     ['3.5', 'flatcar-document.butane.yaml'],
     ['3.6', 'flatcar-document.butane.yaml'],
-    ['3.7', 'v3-discovery.butane.yaml'],
+    ['3.6', 'v3-discovery.butane.yaml'],
   ])('etcd %s forms a cluster with %s and no other settings', (version, file) => {
     const text = declare(version, `cluster: { size: 3, user-data: ${file} }\n${FORMED}`)
     expectPass(text, ['1', '2'])
     expect(machinesWith(simulate(text), 'discovery.registered')).toEqual(MEMBERS)
   })
 
+  longTest('etcd 3.7 forms a cluster with v3-discovery.butane.yaml and its own tag', () => {
+    const userData = read('v3-discovery.butane.yaml')?.replace('v3.6.14', 'v3.7.1')
+    const text = `cluster: { size: 3, user-data: ${JSON.stringify(userData)} }\n${FORMED}\nduration: 30s`
+
+    expect(parse(text).etcdVersion).toBe('3.7')
+    expectPass(text, ['1', '2'])
+  })
+
   test.each([
     ['new-cluster.cloud-config.yaml', '0.4'],
-    ['flatcar-document.butane.yaml', '3.6'],
+    ['flatcar-document.butane.yaml', '3.5'],
+    ['v3-discovery.butane.yaml', '3.6'],
   ])('%s runs etcd %s by default', (file, version) => {
     const { etcdVersion } = parse(`cluster: { size: 3, user-data: ${file} }\nduration: 5s`)
     expect(etcdVersion).toBe(version)

@@ -38,7 +38,7 @@ const isHealthy = (input: Omit<ScenarioInput, 'duration'>) =>
 
 test.each([
   ['the CoreOS document', COREOS, '0.4', true],
-  ['the Flatcar document', FLATCAR, '3.6', true],
+  ['the Flatcar document', FLATCAR, '3.5', true],
   [
     'a missing peer',
     coreos('etcd: { addr: "$private_ipv4:4001", peers: "10.10.10.9:7001" },', 'etcd'),
@@ -70,7 +70,9 @@ test.each([
   ['3.4', coreos('etcd2: { name: a },', 'etcd2')],
   ['3.4', coreos('etcd: { name: a },', 'etcd2')],
   ['3.6', coreos('', 'etcd', 'Environment=ETCD_LISTEN_CLIENT_URLS=http://0.0.0.0:2379')],
-  ['3.6', coreos('', 'etcd-member')],
+  ['3.5', coreos('', 'etcd-member')],
+  ['3.6', coreos('', 'etcd-member', 'Environment=ETCD_IMAGE_TAG=latest')],
+  ['3.6', coreos('', 'etcd-member', 'Environment=ETCD_IMAGE_TAG=v3.6.14')],
   ['3.4', coreos('', 'etcd-member', 'Environment=ETCD_IMAGE_TAG=v3.2.0')],
   ['3.5', coreos('', 'etcd-member', `Environment=ETCD_IMAGE=${IMAGE}:v3.5.9`)],
   ['3.4', image('v2.3.8')],
@@ -97,6 +99,62 @@ test("one machine's image does not change the version of the others", () => {
 
   expect(versionOf({ machines })).toBe('3.6')
   expect(versionOf({ cluster: 3, machines: machines.slice(0, 1) })).toBe('3.6')
+})
+
+describe('an etcd-wrapper without a tag', () => {
+  const butane = (...variables: readonly string[]) =>
+    `variant: flatcar\nversion: 1.1.0\nsystemd:\n  units:\n    - name: etcd-member.service\n      enabled: true\n      dropins:\n        - { name: own.conf, contents: "[Service]\\nEnvironment=${variables.join(' ')}\\n" }\n`
+  const ONLY_ON_3_6 = 'ETCD_OPTS=--feature-gates=InitialCorruptCheck=true'
+
+  test.each([
+    [false, butane(ONLY_ON_3_6), undefined],
+    [true, butane('ETCD_OPTS=--enable-v2'), undefined],
+    [true, butane(ONLY_ON_3_6, 'ETCD_IMAGE_TAG=v3.6.14'), undefined],
+    [true, butane(ONLY_ON_3_6), '3.6'],
+    [false, butane('ETCD_OPTS=--enable-v2'), '3.6'],
+    [false, butane('ETCD_OPTS=--log-format=json'), undefined],
+  ] as const)(
+    'a run and `validate` agree that it is %s that %j starts on %s',
+    (starts, text, etcdVersion) => {
+      const version = etcdVersion && { 'etcd-version': etcdVersion }
+      const issues = lintDocument('a', text, etcdVersion && { etcdVersion })
+
+      expect(isHealthy({ ...version, cluster: { size: 1, 'user-data': text } })).toBe(starts)
+      expect(issues.length === 0).toBe(starts)
+    },
+  )
+
+  test('is 3.5 beside other versions, which keep their own', () => {
+    const stock = coreos('', 'etcd-member')
+    const tagged = coreos('', 'etcd-member', 'Environment=ETCD_IMAGE_TAG=v3.6.14')
+    const steps = [{ at: '1s', reboot: { machine: 'm1', 'user-data': tagged } }]
+    const listVersions = (input: Omit<ScenarioInput, 'duration'>) =>
+      listLaunches(scenario({ ...input, duration: '1s' })).map(({ etcdVersion }) => etcdVersion)
+    const twoUnits = cloudConfig({
+      a: `${DOCKER} ${IMAGE}:v3.7.1`,
+      b: 'ExecStart=/usr/lib/flatcar/etcd-wrapper',
+    })
+
+    expect(listVersions({ machines: toMachines(tagged, stock) })).toEqual(['3.6', '3.5'])
+    expect(listVersions({ machines: toMachines(stock), steps })).toEqual(['3.5', '3.6'])
+    expect(listVersions({ machines: toMachines(twoUnits) })).toEqual(['3.7', '3.5'])
+    expect(listVersions({ cluster: 2, machines: toMachines(stock) })).toEqual(['3.5', '3.5'])
+  })
+
+  test('has the `etcd-version` of its machine, and then implies none', () => {
+    const machines = toMachines(butane()).map((one) => ({ ...one, 'etcd-version': '3.7' }))
+    const loaded = scenario({ cluster: 2, machines, duration: '1s' })
+
+    expect(listLaunches(loaded).map(({ etcdVersion }) => etcdVersion)).toEqual(['3.7', '3.6'])
+  })
+
+  test('is not what the shipped user-data for v3 discovery starts', () => {
+    for (const folder of ['scenarios', 'scenarios/discovery']) {
+      const text = readFileSync(`${folder}/user-data/v3-discovery.butane.yaml`, 'utf8')
+
+      expect(lintDocument('a', text)).toEqual([])
+    }
+  })
 })
 
 test('user-data for 0.4 and for 3.x needs `etcd-version`', () => {

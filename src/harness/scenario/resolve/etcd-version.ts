@@ -4,7 +4,7 @@ import {
   hasV3Api,
   parseEtcdVersion,
 } from '../../../base/version.ts'
-import { readSetup } from '../../../machine/init/setup.ts'
+import { FLATCAR_ETCD_VERSION, readSetup } from '../../../machine/init/setup.ts'
 import { createIssue, type DocumentPath, type ScenarioIssue } from '../errors/issues.ts'
 import type { MachineShape, ScenarioShape } from '../schema.ts'
 import { nameMachines, toClusterOptions } from './cluster.ts'
@@ -17,8 +17,8 @@ interface Source {
 
 /**
  * Returns the scenario's `etcd-version`, or else the version on which its machines agree. An etcd
- * that could have any version has the default, except beside 0.4. An invalid `etcd-version` counts
- * as none, so that the rest can still be validated.
+ * that could have any version has the default, except beside 0.4 or Flatcar's image. An invalid
+ * `etcd-version` counts as none, so that the rest can still be validated.
  */
 export function resolveEtcdVersion(
   errors: ScenarioIssue[],
@@ -30,10 +30,14 @@ export function resolveEtcdVersion(
   const implied = listSources(shape).flatMap(({ path, userData }) => {
     const setup = userData === undefined ? undefined : readSetup(readUserData(userData))
     const version = setup?.etcdVersion
-    return version === undefined && setup?.commands.length === 0 ? [] : { path, version }
+    if (version === undefined && setup?.commands.length === 0) return []
+    return { path, version, runsFlatcarImage: setup?.runsFlatcarImage }
   })
   const versions = new Set(implied.map(({ version }) => version ?? DEFAULT_ETCD_VERSION))
-  if (!versions.has('0.4')) return (versions.size === 1 && [...versions][0]) || DEFAULT_ETCD_VERSION
+  if (!versions.has('0.4')) {
+    if (implied.some(({ runsFlatcarImage }) => runsFlatcarImage)) return FLATCAR_ETCD_VERSION
+    return (versions.size === 1 && [...versions][0]) || DEFAULT_ETCD_VERSION
+  }
   const [first, ...others] = implied.flatMap(({ path, version }) =>
     version ? { path, version } : [],
   )
