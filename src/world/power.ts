@@ -38,6 +38,7 @@ export function powerOn(core: Core, machine: Machine): void {
   if (machine.power !== 'off') return
   deactivateFaults(core, (fault) => keepsPoweredOff(fault, machine.name))
   machine.boot += 1
+  machine.hasStartedEtcd = false
   if (machine.config === null) bootServiceHost(core, machine)
   else bootInit(core, machine, machine.config)
 }

@@ -3,7 +3,7 @@
 // A step takes time to show. A follower applies a write after the leader has answered, and an isolated
 // leader steps down only after a timeout. Until then, their state is the one from before the step. A wait
 // therefore goes on until the members have caught up, the leader works, and the test's own changes of
-// members have finished. Each condition is read from the present state.
+// members have finished, as have the starts of etcd. Each condition is read from the present state.
 
 import { isWorkingLeader } from '../../analysis/health/health-problems.ts'
 import { formatAction } from '../../analysis/render/format-action.ts'
@@ -57,7 +57,7 @@ export function findUnmetCondition(
       case 'followers':
         return assertion.machines.map((machine) => checkFollower(run, machine)).find(Boolean)
       case 'healthy':
-        return assertion.expected ? checkChanges(run, bound) : undefined
+        return assertion.expected ? (checkChanges(run, bound) ?? checkStarts(run)) : undefined
       default:
         return undefined
     }
@@ -135,4 +135,13 @@ function checkChanges(run: RunView, assertions: readonly Assertion[]): string | 
   )
   if (change === undefined) return undefined
   return `the step (${formatAction(change.action)}) has not finished, because ${change.reason}`
+}
+
+/**
+ * A removed machine, a proxy and a second etcd on a member's machine do not make the cluster unhealthy
+ * while they start, but each may be about to form another cluster.
+ */
+function checkStarts(run: RunView): string | undefined {
+  const machine = run.world.findUndecidedEtcd()
+  return machine && `etcd on ${machine} is starting, and has neither joined a cluster nor exited`
 }

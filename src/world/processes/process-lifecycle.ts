@@ -88,7 +88,10 @@ export function startProcess(core: Core, id: ProcessId): void {
       : withJoinSettings(process.options as StartOptions, join, process.etcdVersion)
   const event: MachineEvent = { kind: 'process.started', process: id, program: process.program }
   core.record(process.machine, event)
-  if (isEtcd(process.program)) recordSettings(core, process, options as StartOptions)
+  if (isEtcd(process.program)) {
+    core.machine(process.machine).hasStartedEtcd = true
+    recordSettings(core, process, options as StartOptions)
+  }
   const { name } = core.machine(process.machine)
   core.effects.countProcess(name, process.program)
   core.processObserver?.onStart(process, name, options)
