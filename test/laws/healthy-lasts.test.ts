@@ -23,7 +23,7 @@ interface Case {
   readonly version: EtcdVersion
   readonly setup: Setup
   /** A string is a time to wait. */
-  readonly steps: readonly (Step | string)[]
+  readonly steps: readonly (Step | `${string}s`)[]
   readonly expected: Exclude<Outcome, 'ends'> | Exception
 }
 
