@@ -289,11 +289,13 @@ const isException = ({ expected }: Case) => expected !== 'lasts' && expected !==
 const LAWFUL = CASES.filter((one) => !isException(one))
 const SAMPLE = LAWFUL.filter(({ name }) => /during its boot|without etcd before/.test(name))
 
-test.each(sampleCases(LAWFUL, SAMPLE))('on $version, $name: $expected', async (one) => {
+const withTitle = (one: Case) => [`on ${one.version}, ${one.name}: ${one.expected}`, one] as const
+
+test.each(sampleCases(LAWFUL, SAMPLE).map(withTitle))('%s', async (_, one) => {
   for (const seed of SEEDS) expect(await observe(one, seed)).toBe(one.expected)
 })
 
-longTest.each(CASES.filter(isException))('on $version, $name: $expected', async (one) => {
+longTest.each(CASES.filter(isException).map(withTitle))('%s', async (_, one) => {
   const outcomes = []
   for (let seed = 1; seed <= 8; seed += 1) outcomes.push(await observe(one, seed))
 
@@ -331,4 +333,30 @@ longTest('a standby that reboots does not make the cluster unhealthy', () =>
     await world.apply({ reboot: 'm4' })
     await world.advance('5s')
   }),
+)
+
+longTest('a member that was removed before its first start does not count during its boot', () =>
+  simulate({ ...STATIC, 'allow-etcd-failure': true }, { seed: 1 }, async (world) => {
+    for (const step of [ADD, { 'remove-member': 'm4' }]) {
+      await world.advance('6s')
+      await world.apply(step)
+    }
+    await world.eventually({ healthy: true })
+    await world.apply(BOOT)
+    world.assert({ healthy: true })
+  }),
+)
+
+// A pause keeps a shutdown from finishing.
+longTest.each([
+  [spareWith(SLOW_04), [BOOT, '5s', { pause: 'm4' }, { stop: 'm4' }], true],
+  [RUNS_NO_ETCD, [{ pause: 'm4' }, reboot({ 'user-data': ALONE_04 })], false],
+] as const)(
+  'a machine that shuts down counts if it will boot with etcd (%#)',
+  (setup, steps, healthy) =>
+    simulate({ 'etcd-version': '0.4', ...setup }, { seed: 1 }, async (world) => {
+      for (const step of steps)
+        await (typeof step === 'string' ? world.advance(step) : world.apply(step))
+      world.assert({ healthy })
+    }),
 )

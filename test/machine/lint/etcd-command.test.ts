@@ -105,7 +105,7 @@ test('checks drop-ins, and units that are written as files', () => {
 })
 
 test('assumes the version of a run behind a wrapper without a tag, in every format', () => {
-  const command = `${WRAPPER} --enable-v2`
+  const command = `${WRAPPER} --log-format=json`
   const texts = [
     butane(command),
     ignition('3.3.0', command),
@@ -114,7 +114,7 @@ test('assumes the version of a run behind a wrapper without a tag, in every form
   ]
 
   expect(texts.map(lint)).toEqual(
-    texts.map(() => [expect.stringContaining('etcd 3.6 has no flag')]),
+    texts.map(() => [expect.stringContaining('etcd 3.5 has no flag')]),
   )
 })
 
@@ -129,7 +129,7 @@ test('reports a conflict with a variable of a shipped unit, or of an encoded fil
   - { path: /a, encoding: base64, content: ${btoa('ETCD_NAME=a')} }\n`
 
   expect([dropIn, encoded].flatMap(lint)).toEqual([
-    expect.stringMatching(/^11: etcd 3.6 exits, because both --data-dir and ETCD_DATA_DIR/),
+    expect.stringMatching(/^11: etcd 3.5 exits, because both --data-dir and ETCD_DATA_DIR/),
     expect.stringMatching(/^9: etcd 3.6 exits, because both --name and ETCD_NAME/),
   ])
 })

@@ -119,7 +119,7 @@ test('reports unknown etcd flags on their lines', () => {
 
   expect(lint(unit('--listen-client-url=http://0.0.0.0:2379'))).toMatchInlineSnapshot(`
     [
-      "a.yaml:13:15: etcd 3.6 has no flag --listen-client-url. Did you mean --listen-client-urls? [BUTANE_UNKNOWN_FLAG]",
+      "a.yaml:13:15: etcd 3.5 has no flag --listen-client-url. Did you mean --listen-client-urls? [BUTANE_UNKNOWN_FLAG]",
     ]
   `)
 })

@@ -53,7 +53,7 @@ test.each(
 test.each([
   ['BUTANE_TOKEN_PLACEHOLDER', butane('a.service', `${WRAPPER} --discovery="https://a/<token>"`)],
   ['BUTANE_UNIT_LOAD_FAILED', butane('a.service', WRAPPER, WRAPPER)],
-  ['BUTANE_IGNORED_VARIABLE', butane('a.service', 'Environment=ETCD_ENABLE_V2=true', WRAPPER)],
+  ['BUTANE_IGNORED_VARIABLE', butane('a.service', 'Environment=ETCD_LOG_FORMAT=json', WRAPPER)],
 ])('reports %s', (code, text) => {
   expect(codesOf(text)).toEqual([code])
 })
