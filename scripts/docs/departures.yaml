@@ -777,12 +777,31 @@ etcdctl:
     direction: safer
     when: An endpoint of etcdctl or of v3 discovery is paused, is cut off, or returns
     etcd: Sends calls to a silent endpoint until a ping fails, and uses a returned one only after its backoff. Beside a paused member, 15 of 20 handovers of a lock took 6 s or more. A write to such an endpoint fails, and if it was the release of a lock, the key blocks the waiters until its lease expires
-    simulator: Knows at once which endpoints are connected, so it avoids the first and uses the second immediately
+    simulator: Knows at once which endpoints are connected, so it avoids the first and uses the second immediately. A call that waits for a member that is not ready moves within 0.5 s once another one serves
     evidence: measured
+  firewall-after-connect:
+    direction: stricter
+    when: A `firewall` begins to block new connections while `etcdctl lock` or `elect` runs
+    etcd: Keeps using the connections that it has, so the handover is not delayed
+    simulator: Dials a new connection for each call, so the handover waits for the end of the fault
+    evidence: measured
+  unacknowledged-call:
+    direction: safer
+    when: A call of etcdctl or of v3 discovery, other than the renewal of a lease, is not acknowledged
+    etcd: The kernel closes the connection after 6 s
+    simulator: The call waits for its own timeout, or for a ping to fail after 16 s
+    evidence: source
+  watch-on-learner:
+    direction: stricter
+    releases: ["3.4"]
+    when: A watch of etcdctl reaches a learner, and no other endpoint serves
+    etcd: Keeps asking, so the watch opens once the learner is promoted
+    simulator: Waits for another endpoint to serve. If the learner is the only endpoint, the watch ends with its error
+    evidence: source
   idle-connection-of-lock:
     direction: safer
-    when: "`etcdctl lock` or `elect` releases its key after a member has lost power and booted again"
-    etcd: Can send the release on an idle connection that has died. The command then fails, and its key stays until the lease expires
+    when: "`etcdctl lock` or `elect` releases its key after a member has lost power, whether or not it has booted again"
+    etcd: Can send the release on an idle connection that has died. The command then fails, and its key stays until the lease expires. That happened to 7 of 18 resignations
     simulator: Dials a new connection for each of these calls
     evidence: measured
   order-of-endpoints:

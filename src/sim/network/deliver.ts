@@ -10,6 +10,7 @@ import {
   returnToPool,
   transmitRequest,
 } from './exchange.ts'
+import { beginHandshake, isWithdrawn } from './grpc-handshake.ts'
 import { withGrpcPreview } from './grpc-preview.ts'
 import { labelOf } from './http.ts'
 import type { Packet } from './packet.ts'
@@ -172,6 +173,7 @@ function receiveSyn(network: Network, env: NetworkEnv, connection: Connection): 
   }
   connection.server = listener.process
   connection.serverOpen = true
+  beginHandshake(network, env, connection)
   sendToClient(network, env, connection, 'accept', NO_PAYLOAD, 0)
 }
 
@@ -186,7 +188,7 @@ function receiveRequest(
     return
   }
   const exchange = network.exchanges.get(packet.exchange)
-  if (packet.request === null) return
+  if (packet.request === null || isWithdrawn(connection)) return
   connection.serving = packet.exchange
   if (exchange !== undefined) {
     exchange.serving = 'seen'

@@ -72,6 +72,8 @@ export interface NetworkEnv {
   deliver(process: number, input: NetworkInput | RejectedHandshake): void
   /** Returns the listener on the given address and port, if there is one. */
   listener(host: number, port: number, address: string): SocketOwner | undefined
+  /** Returns true once a process serves its clients. */
+  isReady(process: number): boolean
   /** Sets the client-side timeout of a connection, replacing any previous one. */
   armTimeout(process: number, connection: number, at: SimTime): void
   disarmTimeout(process: number, connection: number): void

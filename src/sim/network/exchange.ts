@@ -75,7 +75,8 @@ export function openExchange(
   const id = network.nextExchange
   network.nextExchange += 1
   const connection =
-    pooled ?? createConnection(network, client, { serverHost, target, pool, now: env.now })
+    pooled ??
+    createConnection(network, client, { serverHost, target, pool, timeouts, now: env.now })
   connection.exchange = id
   const exchange: Exchange = {
     id,
@@ -371,13 +372,14 @@ interface ConnectionOptions {
   readonly serverHost: number
   readonly target: Endpoint
   readonly pool: number
+  readonly timeouts: Timeouts
   readonly now: SimTime
 }
 
 function createConnection(
   network: Network,
   client: { readonly process: number; readonly host: number },
-  { serverHost, target, pool, now }: ConnectionOptions,
+  { serverHost, target, pool, timeouts, now }: ConnectionOptions,
 ): Connection {
   const { port } = target
   const id = network.nextConnection
@@ -398,6 +400,8 @@ function createConnection(
     clientOpen: true,
     serverOpen: false,
     established: false,
+    awaitsHandshake: false,
+    userTimeoutUs: timeouts.unacknowledged ?? NEVER,
     exchange: 0,
     serving: 0,
     hasUnreadRequest: false,

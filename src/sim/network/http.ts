@@ -136,6 +136,12 @@ export interface Timeouts {
    * for 165 s, and with `reset` if that host no longer knows the connection. Default: false.
    */
   readonly hasKeepAlive?: boolean
+  /**
+   * Time for which data may stay unacknowledged on a connection that this request dials
+   * (`TCP_USER_TIMEOUT`). The kernel then discards the data, and the request fails with
+   * `header-timeout`. Default: `NEVER`, so that only the number of retransmissions is limited.
+   */
+  readonly unacknowledged?: number
 }
 
 /**

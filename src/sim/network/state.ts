@@ -8,7 +8,7 @@
 // TCP and Go's net/http.
 
 import { assertDefined } from '../../base/assert.ts'
-import type { SimTime } from '../../base/time.ts'
+import type { Micros, SimTime } from '../../base/time.ts'
 import { eventRank, PACKET_EVENT } from '../kernel/event-priority.ts'
 import type { Prng } from '../kernel/prng.ts'
 import type { DnsFault } from './dns-fault.ts'
@@ -72,6 +72,10 @@ export interface Connection {
   clientOpen: boolean
   serverOpen: boolean
   established: boolean
+  /** True if the server has accepted a gRPC connection, but not answered it. See grpc-handshake.ts. */
+  awaitsHandshake: boolean
+  /** See `Timeouts.unacknowledged`. It also applies after the client has closed its end. */
+  readonly userTimeoutUs: Micros
   /** The active exchange; 0 when idle. */
   exchange: ExchangeId
   /** The exchange that the server is still responding to; 0 for none. */

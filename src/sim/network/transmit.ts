@@ -1,3 +1,4 @@
+import { NEVER, type SimTime } from '../../base/time.ts'
 import type { NetworkEnv } from './environment.ts'
 import { evaluateFirewall, type FirewallAction } from './firewall.ts'
 import type { Body, ExchangeId, HttpRequest, ResponseHead } from './http.ts'
@@ -212,6 +213,7 @@ export function admitPacket(network: Network, env: NetworkEnv, packet: Packet): 
     if (connection !== undefined) removeIfOrphaned(network, connection)
     return false
   }
+  if (packet.attempt > 0 && enforceUserTimeout(network, env, packet)) return false
   const link = getOrCreateLink(network, env.prng, packet.from, packet.to)
   if (network.forgotten.length > 0 && isForgotten(network, packet.connection)) {
     // Only this connection's packets are dropped, so do not record the link as dropping packets.
@@ -235,6 +237,28 @@ export function admitPacket(network: Network, env: NetworkEnv, packet: Packet): 
   if (isAcknowledged) {
     if (packet.attempt > 0) flushSendBuffer(network, env, packet)
   } else if (isDataPacket(packet.kind)) retransmitUnacknowledged(network, env, packet, link)
+  return true
+}
+
+/** Returns when the client's kernel gives up a packet that has not been acknowledged. */
+const findUserDeadline = (connection: Connection, packet: Packet): SimTime =>
+  packet.towards === 'server' && isDataPacket(packet.kind)
+    ? packet.sentAt + connection.userTimeoutUs
+    : NEVER
+
+/**
+ * Returns true if a retransmission comes too late to be sent, and then aborts the connection unless
+ * another copy of the packet has been acknowledged.
+ *
+ * Source: Linux, net/ipv4/tcp_timer.c, tcp_write_timeout and tcp_clamp_rto_to_user_timeout.
+ */
+function enforceUserTimeout(network: Network, env: NetworkEnv, packet: Packet): boolean {
+  const connection = network.connections.get(packet.connection)
+  if (connection === undefined || env.now < findUserDeadline(connection, packet)) return false
+  const isUnacknowledged =
+    packet.order >= connection.expectedByServer ||
+    connection.unsentToServer.some(({ order }) => order === packet.order)
+  if (isUnacknowledged && connection.clientOpen) abortAfterRetries(network, env, connection, packet)
   return true
 }
 
@@ -360,7 +384,8 @@ function retransmit(network: Network, env: NetworkEnv, packet: Packet, link: Lin
     return
   }
   const sendAt = Math.max(env.now, packet.sentAt + after)
-  const at = sendAt + drawTransitTime(link, env.prng)
+  const deadline = Math.max(env.now, findUserDeadline(connection, packet))
+  const at = Math.min(sendAt + drawTransitTime(link, env.prng), deadline)
   if (packet.towards === 'server')
     connection.minArrivalAtServer = Math.max(connection.minArrivalAtServer, at)
   else connection.minArrivalAtClient = Math.max(connection.minArrivalAtClient, at)

@@ -377,5 +377,9 @@ function openClientPort(server: ApiMember, system: System): void {
   })
   const { held } = serving
   serving.held = []
-  for (const request of held) routeRequest(server, request, system)
+  for (const incoming of held) {
+    // A real gRPC client sends its call only after the handshake, which is answered now.
+    const wasNeverSent = isGrpcRequest(incoming.request) && system.isAbandoned(incoming.exchange)
+    if (!wasNeverSent) routeRequest(server, incoming, system)
+  }
 }
