@@ -130,11 +130,15 @@ async function runWithProgress(
  * Formats the rows of the first real run that differs from the simulation, or of the first run if
  * none differs, and then the conclusion.
  */
-function formatConfirmation({ plan, releases }: Prepared, confirmation: Confirmation): string {
+export function formatConfirmation(
+  { plan, releases }: Prepared,
+  confirmation: Confirmation,
+): string {
   const { runs } = confirmation
   const rows =
     runs.find((one) => one.some(isUnaccepted)) ??
     runs.find((one) => one.some(differs)) ??
+    runs.find((one) => one.some(isOfOtherSeed)) ??
     runs[0] ??
     []
   const races = new Set(runs.flat().flatMap((row) => (isListedRace(row) ? row.departure : [])))
@@ -144,7 +148,7 @@ function formatConfirmation({ plan, releases }: Prepared, confirmation: Confirma
   const answer = `${plan.scenario.name}: ${confirmation.answer} on ${releases}`
   const ending =
     confirmation.answer === 'confirmed'
-      ? [`${answer}: ${count}.${accepted}`]
+      ? [`${answer}: ${count}.${accepted}${describeOtherSeed(plan, runs)}`]
       : [
           confirmation.answer === 'differs'
             ? `${answer}, in ${runs.length === 1 ? 'the only real run' : `each of ${runs.length} real runs`}.`
@@ -153,6 +157,16 @@ function formatConfirmation({ plan, releases }: Prepared, confirmation: Confirma
         ]
   return `${[...rows.map(format), ...listRemarks(plan), ...ending].join('\n')}\n`
 }
+
+/** Returns a sentence if only a variant of the planned run agrees with a real one, and otherwise nothing. */
+function describeOtherSeed({ scenario, options }: Plan, runs: Confirmation['runs']): string {
+  const count = runs.filter((rows) => rows.some(isOfOtherSeed)).length
+  if (count === 0) return ''
+  const share = runs.length === 1 ? 'The' : `In ${count} of them, the`
+  return ` ${share} real outcome is that of another seed, not of seed ${options.seed ?? scenario.seed}.`
+}
+
+const isOfOtherSeed = ({ withOwnSeed }: Row): boolean => withOwnSeed !== undefined
 
 /** Lists what agreement with real etcd does not show: that the scenario passes, and all that it expects. */
 function listRemarks({ scenario, options, skipped }: Plan): readonly string[] {
