@@ -8,7 +8,7 @@ steps:
   - { at: 6s, etcdctl: { run: lease keep-alive $first, from: app, to: m3 }, allow-failure: true }
   - { at: 8s, crash: m3, duration: 20s }
   - { at: 26s, etcdctl: { run: get owner, to: m1 }, as: lost }
-  # Fix: every endpoint, and a TTL that outlasts the 16 s in which etcdctl notices a dead one.
+  # Fix: every endpoint, and a TTL that leaves etcdctl the 6 s after a renewal in which it notices a dead one.
   - { at: 35s, etcdctl: lease grant 40, as: second }
   - { at: 36s, etcdctl: put owner alice --lease=$second }
   - { at: 36s, etcdctl: { run: lease keep-alive $second, from: app, to: [m1, m2, m3] } }
