@@ -111,6 +111,7 @@ event-fields:
   action: The step in its internal form, which may change between releases.
   address: The `host:port` that was dialled.
   args: The arguments of the command.
+  attachedTo: The ID of the lease that a put has attached the key to. Absent if there is none.
   body: The body of the request or response, or a part of it. A long one is truncated.
   boot: How often the machine has booted, including this time.
   bootstrapMode: "How etcd starts: `new`, `existing`, `restart` or `proxy`."

@@ -6,7 +6,11 @@ import type { Action } from './actions/action.ts'
 
 type Chunk = Extract<ClientEvent, { readonly kind: 'client.chunk' }>
 
-type Restatement = { readonly conclusion?: unknown; readonly change?: unknown }
+type Restatement = {
+  readonly conclusion?: unknown
+  readonly change?: unknown
+  readonly attachedTo?: string
+}
 
 const isChunk = (event: DomainEvent): event is Chunk => event.kind === 'client.chunk'
 
@@ -24,13 +28,18 @@ function withoutStepName(action: Action): Action {
  * Returns the part of an event that the fingerprint covers. A gRPC response can be megabytes long,
  * so only its preview is covered. The rest of the response is determined by the requests, which are
  * covered in full. The purpose of a request and the `stepName` of an action are only labels.
- * The `conclusion` and `change` of etcdctl restate responses that are covered.
+ * The `conclusion` and `change` of etcdctl restate responses that are covered, and the lease of a
+ * changed key restates its request.
  */
 export function fingerprintedPartOf(event: DomainEvent & RequestLabel & Restatement): object {
   if (hasAction(event)) return { ...event, action: withoutStepName(event.action) }
   if (event.purpose !== undefined) {
     const { purpose: _, ...unlabelled } = event
     return unlabelled
+  }
+  if (event.attachedTo !== undefined) {
+    const { attachedTo: _, ...change } = event
+    return change
   }
   if (event.kind === 'etcdctl.exited' || event.kind === 'etcdctl.output') {
     const { conclusion: _, change: __, ...printed } = event

@@ -1,6 +1,7 @@
 // The data that the CLI adds to the built page, as JSON in a script element.
 
 import type { RunFailure } from '../../harness/engine/failure.ts'
+import type { ReportRow } from './report/page-report.ts'
 import type { RunSpec } from './run-spec.ts'
 
 /** The ID of the script element. */
@@ -49,6 +50,8 @@ export interface ReportedFailure {
   /** The earliest failure. Null if the run failed only for a reason in `remarks`. */
   readonly failure: RunFailure | null
   readonly failureCount: number
+  /** The rows of the run's report. */
+  readonly rows: readonly ReportRow[]
   readonly remarks: readonly string[]
   readonly reproCommand: string
   readonly fingerprint: string

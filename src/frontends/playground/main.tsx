@@ -76,7 +76,7 @@ function Page() {
   }
   return (
     <main
-      class={`page${loadingScenario.value === null ? '' : ' loading'}${isPlaying.value ? ' playing' : ''}`}
+      class={`page${loadingScenario.value === null ? '' : ' loading'}${isPlaying.value ? ' playing' : ''}${run.report ? ' has-report' : ''}`}
       aria-busy={isBusy.value}
     >
       <Header />

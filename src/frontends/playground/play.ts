@@ -34,7 +34,8 @@ import {
   type ChangedExpectation,
   describeChangedExpectations,
 } from './report/changed-expectations.ts'
-import { createRunResult, type RunResult, toCaptionedFailures } from './report/result.ts'
+import { createPageReport, type PageReport } from './report/page-report.ts'
+import { createRunResult, type RunResult } from './report/result.ts'
 import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
 import { sandboxOf } from './sandbox.ts'
 import { listRestTimes, withSandboxStops } from './sandbox-playback.ts'
@@ -90,6 +91,8 @@ export interface PlaygroundRun {
     readonly isExercised: boolean
   }[]
   readonly result: RunResult
+  /** What a failed run or the trace of an application shows in place of captions. Null for any other run. */
+  readonly report: PageReport | null
   /** The failures of a lesson, in time order. Empty for any other run. */
   readonly changedExpectations: readonly ChangedExpectation[]
   /**
@@ -249,6 +252,10 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
     : [...result.failures, ...result.steps].flatMap(({ at, seq }) => (seq === null ? at : []))
   const lastStepAt = findLastStepTime(simulation, steps)
   const reason = findReason(source, steps)
+  const opensOnReport = !isLesson && !isSandbox && (result.failures.length > 0 || isApplicationTest)
+  const report = opensOnReport
+    ? createPageReport(saved ?? run, result.failures, applicationLog)
+    : null
   const playback = createRunPlayback(
     {
       ...source,
@@ -260,7 +267,7 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
       frameStarts: responseSeqs,
       checkTimes: [...checkTimes, ...(isSandbox ? [...listRestTimes(steps), run.end.at] : [])],
       ...narrationEnd,
-      failures: isLesson ? [] : toCaptionedFailures(run, result.failures),
+      rows: report?.rows,
       whatIf: reason && { ...reason, at: lastStepAt },
       skipped: original?.ended && ended ? listSkippedSteps(original.ended, ended) : [],
       pauses: steps
@@ -291,10 +298,13 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
     clusterSize: findClusterSize(run),
     v3Prefix: token !== null && isV3Registry(discovery) ? v3MembersPrefix(token) : null,
     startUs: scenario.startUs,
-    machines: machines.map(({ name, privateIpv4, publicIpv4 }) => ({
-      name,
-      ip: privateIpv4 ?? publicIpv4 ?? '',
-    })),
+    // The hosts of applications have lanes beside the rows.
+    machines: machines
+      .filter(({ isAppHost }) => !(isApplicationTest && isAppHost))
+      .map(({ name, privateIpv4, publicIpv4 }) => ({
+        name,
+        ip: privateIpv4 ?? publicIpv4 ?? '',
+      })),
     playback: withJournalRows(isSandbox ? withSandboxStops(playback, run, steps) : playback, rows),
     isTruncated,
     lastResponseSeq: responseSeqs.at(-1) ?? null,
@@ -305,6 +315,7 @@ function playAgainst(spec: RunSpec, library: ScenarioLibrary, original?: Origina
       isExercised: run.checks.some((check) => check.name === name && check.checked > 0),
     })),
     result,
+    report,
     changedExpectations: isLesson ? describeChangedExpectations(run, result.failures) : [],
     isLesson,
     canRerun: simulation !== null && !isApplicationTest,

@@ -1,5 +1,5 @@
 import { computed, signal } from '@preact/signals'
-import type { Frame } from '../../analysis/render/playback/frames.ts'
+import { type Frame, frameIndexOfPoint } from '../../analysis/render/playback/frames.ts'
 import type { PlaybackStep } from '../../analysis/render/playback/steps.ts'
 import type { Issue } from '../../base/errors.ts'
 import { COURSE } from '../../harness/scenario/lessons.ts'
@@ -8,6 +8,7 @@ import { EMBEDDED_ID, type EmbeddedContent } from './embedded.ts'
 import type { Lesson } from './lesson.ts'
 import type { PlaygroundRun } from './play.ts'
 import { describeQuorum, violationsAt } from './quorum.ts'
+import type { ShownFailure } from './report/result.ts'
 import type { RunSpec } from './run-spec.ts'
 import { sandboxOf } from './sandbox.ts'
 
@@ -151,6 +152,16 @@ export const banner = computed(() => {
 export const highlightedFailures = computed(() =>
   currentRun.value.isLesson ? [] : currentRun.value.result.failures,
 )
+/** Returns the index of the frame that shows a failure of the current run. */
+export function frameIndexOfFailure(failure: ShownFailure): number {
+  const {
+    report,
+    result,
+    playback: { frames, stops },
+  } = currentRun.value
+  const own = stops.filter((_, position) => report?.rows[position]?.kind === 'failure')
+  return own[result.failures.indexOf(failure)]?.last ?? frameIndexOfPoint(frames, failure)
+}
 /**
  * The questions, each with the frame at which it is asked, which is the last one before its step. A
  * run that opens at a failure has none.

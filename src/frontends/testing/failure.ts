@@ -26,7 +26,7 @@ import {
 import { locateTroubleshootingPage, packageVersion } from '../../harness/files/package.ts'
 import { quotePath, toPortablePath, toUserShell } from '../../harness/files/platform.ts'
 import { describeSaved } from '../../harness/files/saved-failure.ts'
-import type { ClientRow } from '../../harness/report/events.ts'
+import type { ClientRow } from '../../harness/report/calls.ts'
 import { formatCause, formatFailure, formatFailures } from '../../harness/report/format-failures.ts'
 import { formatFacts, formatReport } from '../../harness/report/format-report.ts'
 import { createFailureReport, type Report } from '../../harness/report/report.ts'
@@ -481,7 +481,9 @@ function writeTrace(failed: FailedRun, options: SaveOptions, report: Report): st
     : toScenario(failed, options)
   // A test can end at any time, so the scenario's pending assertions and steps are not failures.
   const saved = { ...result, scenario, failures: report.failures, report: () => report }
-  const applicationLog = withUnacknowledgedWrites(timeline.list('all'), run, report)
+  const applicationLog = withUnacknowledgedWrites(timeline.list('all'), run, report).map(
+    ({ call: _, ...row }) => row,
+  )
   const lines = serializeTrace(saved, { version: packageVersion(), applicationLog })
   return writeOutput(`${baseName}.ndjson`, `${[...lines].join('\n')}\n`)
 }

@@ -26,6 +26,7 @@ import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
 import type { Diagnosis } from '../engine/diagnoses/diagnoses.ts'
 import type { Simulation } from '../engine/simulation.ts'
 import { listRequestIds } from '../scenario/parse-steps.ts'
+import { type ClientRow, createCallPlacer, type PlacedCall, selectCalls } from './calls.ts'
 import { hasOtherVoters, shortId } from './clusters.ts'
 import { describeRequest } from './requests.ts'
 import { describeDiagnosis, type Row, RowWriter, type Topic, toPlainRow } from './rows.ts'
@@ -50,25 +51,20 @@ export interface ReportEvent {
    * after the first, so that there may have been more.
    */
   readonly repeats?: { readonly count: number; readonly lastAt: SimTime | null }
+  /** Present if the row reports a failed call or request, or an exit with an error. */
+  readonly isError?: true
   /** True if only a verbose report shows the row. */
   readonly isMinor: boolean
-}
-
-/** What an application or the body of a test did or saw, which the trace does not record. */
-export interface ClientRow {
-  readonly at: SimTime
-  readonly host: string
-  readonly kind: 'call' | 'failed' | 'server' | 'process' | 'log'
-  readonly text: string
 }
 
 type Group = Topic | ClientRow['kind'] | 'cited' | 'concerned' | 'cause' | 'write' | 'refusal'
 
 interface Candidate extends Omit<Row, 'topic'>, Pick<ReportEvent, 'repeats'> {
   readonly topic: Group
+  readonly call?: PlacedCall
 }
 
-/** The number of rows that a report shows of each group, and of each diagnosis. */
+/** The number of rows that a report shows of each group, and of each diagnosis. `selectCalls` chooses the calls. */
 const MAX_ROWS: Readonly<Record<Group, number>> = {
   step: 24,
   diagnosis: 4,
@@ -91,12 +87,14 @@ const MAX_ROWS: Readonly<Record<Group, number>> = {
   'etcd-log': 2,
   minor: 0,
   detail: 0,
-  call: 8,
-  failed: 8,
+  call: 0,
+  failed: 0,
   server: 6,
   process: 6,
   log: 12,
 }
+
+const ERRORS: readonly Group[] = ['failed', 'failed-request', 'exit']
 
 /** A verbose report adds at most this many of the latest minor rows. */
 const MAX_MINOR_ROWS = 200
@@ -122,9 +120,12 @@ export function listEvents(
 ): { readonly events: readonly ReportEvent[]; readonly messages: readonly Message[] } {
   const { rows, skippedAt } = describeTrace(run, subject)
   const nameIds = createIdNamer(run.eventsOfKind(ID_KINDS, 'unrepeated'))
+  const place = createCallPlacer(run)
   const all = [
     ...rows.map((row) => (clientRows.length === 0 ? row : withDecimalLease(row))),
-    ...clientRows.filter(({ at }) => at <= run.now).map(toCandidate),
+    ...clientRows
+      .filter(({ at }) => at <= run.now)
+      .map((row) => toCandidate(row, row.call && place(row.at, row.call))),
   ].sort((a, b) => a.t - b.t)
   const lastOf = ({ t, repeats }: Candidate) => repeats?.lastAt ?? t
   const folded: Candidate[] = [
@@ -132,14 +133,18 @@ export function listEvents(
     ...diagnoses.flatMap((diagnosis) => describeDiagnosis(run, diagnosis)),
   ].sort((a, b) => a.t - b.t)
   const latestFirst = folded.toReversed().sort((a, b) => lastOf(b) - lastOf(a))
-  const shown = selectShown(run.trace, latestFirst)
+  const shown = selectShown(run.trace, latestFirst, selectCalls(folded, lastOf))
   const minor = new Set(latestFirst.filter((row) => !shown.includes(row)).slice(0, MAX_MINOR_ROWS))
   const format = (text: string) => truncateError(nameIds(redactText(text)), MAX_TEXT_LENGTH)
   const events = folded
     .filter((row) => minor.has(row) || shown.includes(row))
     .map((row) => {
-      const { seq, t, actor, text, quote, repeats } = row
-      const optional = { ...(quote && { quote: format(quote) }), ...(repeats && { repeats }) }
+      const { seq, t, actor, text, quote, repeats, topic } = row
+      const optional = {
+        ...(quote && { quote: format(quote) }),
+        ...(repeats && { repeats }),
+        ...(ERRORS.includes(topic) && { isError: true as const }),
+      }
       return { seq, t, actor, text: format(text), ...optional, isMinor: minor.has(row) }
     })
   const messages = shown.map((row) => ({
@@ -152,21 +157,25 @@ export function listEvents(
   return { events, messages }
 }
 
-/** Keeps the latest rows of each group, each application's latest call of each method, and the outliers. */
-function selectShown(trace: Trace, latestFirst: readonly Candidate[]): readonly Candidate[] {
+/** Keeps the latest rows of each group, the given calls, and the outliers. */
+function selectShown(
+  trace: Trace,
+  latestFirst: readonly Candidate[],
+  calls: readonly Candidate[],
+): readonly Candidate[] {
   const counts = new Map<string | undefined, number>()
   const countNext = (key: string | undefined) =>
     counts.set(key, (counts.get(key) ?? 0) + 1).get(key) ?? 0
-  const latest = latestFirst.filter(({ topic, pattern, actor, text }) => {
-    const isLatestOfMethod = topic === 'call' && countNext(`${actor} ${text.split(' ')[2]}`) === 1
-    return countNext(topic === 'diagnosis' ? pattern : topic) <= MAX_ROWS[topic] || isLatestOfMethod
-  })
+  const latest = latestFirst.filter(
+    ({ topic, pattern }) => countNext(topic === 'diagnosis' ? pattern : topic) <= MAX_ROWS[topic],
+  )
   const kindOf = ({ seq }: Candidate) => (seq === 0 ? undefined : trace.at(seq)?.event.kind)
   const major = latestFirst.filter(({ seq, topic }) => seq > 0 && topic !== 'minor')
   const outliers = [...new Set(latest.map(kindOf))].flatMap((kind) =>
     findOutliers(major.filter((row) => kindOf(row) === kind)),
   )
-  return latestFirst.filter((row) => latest.includes(row) || outliers.includes(row))
+  const shown = new Set([...latest, ...calls, ...outliers])
+  return latestFirst.filter((row) => shown.has(row))
 }
 
 /** Compares each machine's latest row, and returns those that lack a word which most have, or add to their text. */
@@ -196,12 +205,17 @@ const CLIENT_VERBS = {
   log: 'logs: ',
 }
 
-const toCandidate = ({ at, host, kind, text }: ClientRow): Candidate => ({
+const toCandidate = (
+  { at, host, kind, text }: ClientRow,
+  call: PlacedCall | undefined,
+): Candidate => ({
   seq: 0,
   t: at,
   actor: host,
   text: CLIENT_VERBS[kind] + text,
   topic: kind,
+  // Equal calls fold only within a period.
+  ...(call && { call, pattern: `${call.period} ${call.signature}` }),
 })
 
 /** The calls of a test have lease IDs in decimal, so its other rows use that form too. */

@@ -45,6 +45,7 @@ const eventSchema = z.object({
   text,
   quote: optionalText,
   repeats: z.object({ count: z.int(), lastAt: z.int().nullable() }).exactOptional(),
+  isError: z.literal(true).exactOptional(),
   isMinor: z.boolean(),
 })
 

@@ -1,7 +1,7 @@
 // The report of a run: what happened, as facts. It infers no cause and gives no advice. Every entry
 // point prints this one value, and a saved trace has it in its footer.
 //
-// events.ts chooses the events, which rows.ts and requests.ts describe, subject.ts relates to the
+// events.ts chooses the events, and calls.ts the calls of applications. They are the rows, which rows.ts and requests.ts describe, subject.ts relates to the
 // failure and writes.ts to the requests that made them. clusters.ts and settings.ts describe the
 // state. engine/diagnoses/ evaluates the named conditions, and troubleshooting.ts links etcd's messages
 // and the state to the documentation. format-report.ts produces the text.
@@ -23,8 +23,9 @@ import { rewind } from '../engine/rewind.ts'
 import { Simulation } from '../engine/simulation.ts'
 import { explainStuckCluster, listKnownBugs } from '../verdict/known-bugs/explain.ts'
 import type { Verdict } from '../verdict/verdict.ts'
+import type { ClientRow } from './calls.ts'
 import { describeClusters, type ReportCluster, type ReportRegistry } from './clusters.ts'
-import { type ClientRow, listEvents, type ReportEvent } from './events.ts'
+import { listEvents, type ReportEvent } from './events.ts'
 import { sortFailures } from './format-failures.ts'
 import { listClusters } from './outcome.ts'
 import { listSettings, type ReportSetting } from './settings.ts'

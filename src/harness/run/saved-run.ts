@@ -222,4 +222,6 @@ const logRowSchema: z.ZodType<ApplicationLogRow> = z.object({
   host: z.string(),
   kind: z.string(),
   text: z.string(),
+  state: z.enum(['running', 'exited', 'killed']).exactOptional(),
+  lease: z.string().exactOptional(),
 })

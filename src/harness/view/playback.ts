@@ -14,7 +14,7 @@ export type UserChanges = Pick<
   | 'narratedSeq'
   | 'whatIf'
   | 'skipped'
-  | 'failures'
+  | 'rows'
   | 'pauses'
   | 'frameStarts'
   | 'checkTimes'

@@ -1,5 +1,6 @@
 import { formatDuration } from '../../base/text/duration.ts'
 import type { Micros, SimTime } from '../../base/time.ts'
+import { toCallFacts } from './network/describe-call.ts'
 import type { TcpSocket } from './network/tcp.ts'
 import type { TimelineRow } from './timeline-row.ts'
 
@@ -9,10 +10,11 @@ export interface SentCall {
   readonly host: string
   /** The client's end of the connection. `tcp` is undefined until the server's name is resolved. */
   readonly client: { readonly tcp: TcpSocket | undefined }
+  readonly method: string
   readonly path: string
   /** The request as far as the client's side can read it, such as `KV/Put`. */
   readonly summary: string
-  /** When the request reached the server, and its description, which starts with the server. */
+  /** When the request reached the server, and its full description. */
   arrival?: { readonly at: SimTime; readonly text: string }
   /** When the response began to reach the client. */
   answeredAt?: SimTime
@@ -39,7 +41,7 @@ export class SlowCalls {
   }
 
   /** Records that an application makes a call. */
-  send(fields: Pick<SentCall, 'host' | 'client' | 'path' | 'summary'>): SentCall {
+  send(fields: Pick<SentCall, 'host' | 'client' | 'method' | 'path' | 'summary'>): SentCall {
     const call = { ...fields, at: this.clock.now, responses: [] }
     this.calls.add(call)
     return call
@@ -92,17 +94,22 @@ export class SlowCalls {
 function createRows(call: SentCall): readonly TimelineRow[] {
   const { at, host, client, summary, arrival, answeredAt, responses } = call
   const server = client.tcp?.remote.host ?? ''
-  const request = arrival?.text ?? `${server} ${summary}`.trimStart()
-  if (answeredAt !== undefined) {
-    const text = `${request}: waits ${formatDelay(answeredAt - at)} for the response`
-    return [{ at, host, kind: 'call', text }]
-  }
-  const made = { at, host, kind: 'failed', text: `${request}: no response` } as const
+  const request = arrival?.text ?? summary
+  const toRow = (result: string, error?: string): TimelineRow => ({
+    at,
+    host,
+    kind: error === undefined ? 'call' : 'failed',
+    text: `${server} ${request}: ${result}`.trimStart(),
+    call: toCallFacts(call, `${request}: ${error ?? 'slow'}`, error),
+  })
+  if (answeredAt !== undefined)
+    return [toRow(`waits ${formatDelay(answeredAt - at)} for the response`)]
+  const made = toRow('no response', 'no response')
   if (arrival === undefined) return [made]
   const onServer = { host: server, kind: 'server' } as const
   const omitServer = (text: string): string => text.slice(server.length + 1)
   const delayUs = arrival.at - at
-  const text = `receives ${host}'s call ${formatDelay(delayUs)} late: ${omitServer(request)}`
+  const text = `receives ${host}'s call ${formatDelay(delayUs)} late: ${request}`
   return [
     made,
     ...(delayUs > SLOW_US ? [{ ...onServer, at: arrival.at, text }] : []),

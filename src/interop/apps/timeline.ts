@@ -1,6 +1,6 @@
 import { foldNumber, hashText } from '../../base/hash.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { ClientRow } from '../../harness/report/events.ts'
+import type { ClientRow } from '../../harness/report/calls.ts'
 import { SlowCalls } from './slow-calls.ts'
 import type { TimelineRow } from './timeline-row.ts'
 
@@ -40,8 +40,13 @@ export class Timeline {
     this.isRecording = false
   }
 
-  add(kind: TimelineRow['kind'], host: string, text: string): TimelineRow {
-    const row = { at: this.clock.now, host, kind, text }
+  add(
+    kind: TimelineRow['kind'],
+    host: string,
+    text: string,
+    facts: Pick<TimelineRow, 'call' | 'lease' | 'state'> = {},
+  ): TimelineRow {
+    const row = { at: this.clock.now, host, kind, text, ...facts }
     if (!this.isRecording) return row
     this.rows.push(row)
     // Hash the text of log rows only. The text of other rows is our own wording, which must not

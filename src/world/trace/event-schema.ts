@@ -510,6 +510,7 @@ const TABLE: FieldTable = {
     operation: ['text', allOf<Values<'kv.changed', 'operation'>>()('put', 'delete')],
     key: KEY,
     revision: 'number',
+    attachedTo: 'optional text',
   },
   'kv.reads-skipped': { needs: ['etcd-3'], ...MEMBER, index: 'number' },
   'data-dir.read': {

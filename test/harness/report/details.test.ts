@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Call } from '../../../src/interop/apps/network/calls.ts'
-import { describeCall } from '../../../src/interop/apps/network/describe-call.ts'
+import { describeRequest } from '../../../src/interop/apps/network/describe-call.ts'
 import { printReport } from './runs.ts'
 
 test('a key that outlives a short TTL is shown with the TTL that etcd has granted', () => {
@@ -30,5 +30,5 @@ duration: 4s`)
 test("the row of an application's call names the target of a comparison", () => {
   const call = { callee: 'm1', method: 'POST', path: '/etcdserverpb.KV/Txn' } as Call
 
-  expect(describeCall(call, { kind: 'grpc', messages: [TXN] })).toContain('target: "MOD"')
+  expect(describeRequest(call, { kind: 'grpc', messages: [TXN] })).toContain('target: "MOD"')
 })

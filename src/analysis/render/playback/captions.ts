@@ -21,10 +21,6 @@ export interface Caption {
   /** The last event that the text names, on which playback stops. Null if it names no single event. */
   readonly endSeq: number | null
   readonly text: string
-  /** See `KeyEvent.restsAt`. */
-  readonly restsAt?: SimTime | undefined
-  /** If `text` ends with a failure, the sentences before that one. */
-  readonly beforeFailure?: string | undefined
   /** A question that the reader answers before event `seq` is shown; may be empty. */
   readonly ask: string
   readonly choices: readonly NarrationChoice[]
@@ -186,9 +182,7 @@ const MAX_WHAT_IF_CAPTIONS = 30
 export function mergeKeyEvents(all: readonly KeyEvent[], maxCaptions = MAX_WHAT_IF_CAPTIONS) {
   const keyEvents = all
     .filter(({ shownAs }) => shownAs !== 'cause')
-    .sort(
-      (a, b) => a.endSeq - b.endSeq || Number(a.part === 'failure') - Number(b.part === 'failure'),
-    )
+    .sort((a, b) => a.endSeq - b.endSeq)
   // A change of the cluster shares the caption of its cause.
   let groups = groupWhile(
     keyEvents,
@@ -205,27 +199,20 @@ export function mergeKeyEvents(all: readonly KeyEvent[], maxCaptions = MAX_WHAT_
   return groups.map((group, position) => {
     const { text, endSeq } = joinKeyEvents(group)
     const free = (groups[position - 1]?.at(-1)?.endSeq ?? 0) + 1
-    const caption = { seq: Math.min(endSeq, Math.max(free, group[0]?.seq ?? 0)), endSeq, text }
-    const failure = group.find(({ part }) => part === 'failure')
-    if (failure === undefined) return caption
-    const others = group.filter(({ part }) => part !== 'failure')
-    const beforeFailure = others.length === 0 ? '' : joinKeyEvents(others).text
-    return { ...caption, restsAt: failure.restsAt, beforeFailure }
+    return { seq: Math.min(endSeq, Math.max(free, group[0]?.seq ?? 0)), endSeq, text }
   })
 }
 
 /** Two captions cannot rest at the same frame, because only the second would be seen. */
-const isInseparable = (open: readonly KeyEvent[], { endSeq, restsAt }: KeyEvent): boolean =>
-  open.at(-1)?.endSeq === endSeq && open.at(-1)?.restsAt === restsAt
+const isInseparable = (open: readonly KeyEvent[], { endSeq }: KeyEvent): boolean =>
+  open.at(-1)?.endSeq === endSeq
 
 /**
- * Returns true if `next` may be appended to the caption of the events in `open`. A failure never shares
- * a caption. An action, such as a fault, joins one only if that began in the same microsecond. An
+ * Returns true if `next` may be appended to the caption of the events in `open`. An action, such as a
+ * fault, joins a caption only if that began in the same microsecond. An
  * essential event starts a new caption if the current one has no room for it.
  */
 function canShareCaption(open: readonly KeyEvent[], next: KeyEvent): boolean {
-  const last = open.at(-1)
-  if (next.part === 'failure' || last?.part === 'failure') return false
   if (next.part === 'action' && open[0]?.t !== next.t) return false
   return !isEssential(next) || joinKeyEvents([...open, next]).text.length <= MAX_CAPTION_LENGTH
 }

@@ -1,5 +1,4 @@
 import { hostOf, isLocalAddress } from '../../../base/address.ts'
-import type { SimTime } from '../../../base/time.ts'
 import type { RequestAction } from '../../../world/actions/action-properties.ts'
 import type { TraceEvent, TraceRecord } from '../../../world/trace-record.ts'
 import { concludeRequest, isInDoubt } from '../../requests/conclusion.ts'
@@ -59,7 +58,6 @@ export function findClientOperations(
   const outcomes = new Map<string, RequestOutcome>()
   const operations = new Map<RequestAction, ClientOperation & { states: OperationState[] }>()
   const isV04 = events.some(revealsEtcd04)
-  const lost = findLostResponses(events)
   const isFolded = createRepetitionFilter(collectOutcomes(events))
   for (const recorded of events) {
     if (isFolded(recorded)) continue
@@ -88,28 +86,9 @@ export function findClientOperations(
     const operation = operations.get(action)
     const answer = operation && formatAnswer(operation.call, action, event)
     if (answer === undefined) continue
-    operation?.states.push(
-      lost.has(action.id)
-        ? { seq, kind: 'unknown', answer: 'response lost', text: 'response lost' }
-        : { seq, kind: toStateKind(outcome), answer, text: answer || 'OK' },
-    )
+    operation?.states.push({ seq, kind: toStateKind(outcome), answer, text: answer || 'OK' })
   }
   return [...operations.values()]
-}
-
-/**
- * Returns the IDs of the requests of applications whose response was lost. Their member has responded
- * as usual, and the test has cut the connection in the next microsecond.
- */
-export function findLostResponses(events: Iterable<TraceRecord>): ReadonlySet<string> {
-  const lost = new Set<string>()
-  const respondedAt = new Map<string, SimTime>()
-  for (const { t, event } of events) {
-    if (event.kind === 'client.responded') respondedAt.set(event.id, t)
-    if (event.kind !== 'action.applied' || event.action.kind !== 'disconnect') continue
-    if (respondedAt.get(event.action.id) === t - 1) lost.add(event.action.id)
-  }
-  return lost
 }
 
 /**

@@ -16,12 +16,10 @@ import {
   hasProperty,
   isByOperator,
   isFault,
-  isHarmful,
   isPowerCut,
   isRequestAction,
   type RequestAction,
 } from '../../../world/actions/action-properties.ts'
-import type { AppCallEvent } from '../../../world/app-call.ts'
 import { DISCOVERY_HOST, DISCOVERY_HOSTS, isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
@@ -60,7 +58,6 @@ import { readGrantedLease } from '../lease-owners.ts'
 import { findRemovals, isImpliedByStep, type Removals } from '../removals.ts'
 import { OPERATOR } from '../walk/row.ts'
 import { type Campaign, describeFailedCampaign, recordRefusal, recordRequest } from './campaigns.ts'
-import { findLostResponses } from './client-operations.ts'
 import {
   type ClusterHistory,
   findClusterEvents,
@@ -83,18 +80,16 @@ export interface KeyEvent {
   readonly role?: 'leader' | 'follower' | 'former-leader'
   /** True for a change of the cluster's members or quorum. */
   readonly isOfCluster?: boolean
-  /** True for an exit of etcd, the start of a stream, and the grant of a lock or of a leadership. */
+  /** True for an exit of etcd, and the grant of a lock or of a leadership. */
   readonly isTurningPoint?: boolean
   /** True for the end of a request that may or may not have changed the members. */
   readonly mayChangeMembers?: boolean
   /**
-   * The event's role in the story that the captions tell. An `action`, such as a fault or its end, begins a caption, so
+   * The event's role among the captions. An `action`, such as a fault or its end, begins a caption, so
    * that its effects follow it. `evidence` is the result of an operator's command, or a request or
-   * lease that a failure names. A `failure` ends a caption.
+   * lease that a violation names.
    */
-  readonly part?: 'action' | 'evidence' | 'failure' | undefined
-  /** The time of a failure that comes later than the event `endSeq`, with no event of its own. */
-  readonly restsAt?: SimTime | undefined
+  readonly part?: 'action' | 'evidence' | undefined
   /**
    * Where the event is shown: as a caption (`step`), in a violation's timeline (`cause`), or both.
    */
@@ -119,11 +114,10 @@ export const isEssential = ({
   isTurningPoint ||
   mayChangeMembers
 
-/** The IDs of the requests and leases that the failures of a run name, and the time of its first failure. */
+/** The IDs of the requests and leases that the violations of a run name. */
 export interface Evidence {
   readonly requests: ReadonlySet<string>
   readonly leases: ReadonlySet<string>
-  readonly failedAt: SimTime
 }
 
 interface ScanState {
@@ -157,10 +151,7 @@ interface ScanState {
   readonly isOn: Map<string, boolean>
   /** When each machine last lost its power. */
   readonly offSince: Map<string, SimTime>
-  readonly lostResponses: ReadonlySet<string>
   isV04: boolean
-  /** The latest call of an application. `describeInterruptedCall` clears it once it has described it. */
-  call?: { readonly t: SimTime; readonly host: string; readonly event: AppCallEvent } | undefined
 }
 
 /**
@@ -169,13 +160,13 @@ interface ScanState {
  * by one sentence. Repeated sentences are suppressed until the next action other than a client
  * request, unless the leader changes.
  *
- * @param evidence - The requests and leases that failures name. They are described even if they belong to a workload.
+ * @param evidence - The requests and leases that violations name. They are described even if they belong to a workload.
  */
 export function findKeyEvents(
   events: Iterable<TraceRecord>,
   machines: ReadonlySet<string>,
   history = readClusterHistory(),
-  evidence: Evidence = { requests: new Set(), leases: new Set(), failedAt: NEVER },
+  evidence: Evidence = { requests: new Set(), leases: new Set() },
 ): readonly KeyEvent[] {
   const keyEvents: KeyEvent[] = []
   const state: ScanState = {
@@ -194,7 +185,6 @@ export function findKeyEvents(
     batch: null,
     emitted: new Set(),
     outcomes: collectOutcomes(events),
-    lostResponses: findLostResponses(events),
     sent: new Map(),
     faults: new FaultTimeline(events),
     isOn: new Map([...DISCOVERY_HOSTS, ...listInitiallyOn(events)].map((host) => [host, true])),
@@ -215,22 +205,12 @@ export function findKeyEvents(
     const isTraffic = 'lease' in event ? traffic.leases.has(event.lease) : traffic.requests.has(id)
     state.isV04 ||= revealsEtcd04(recorded)
     if ((isTraffic || isFolded(recorded)) && !isEvidence) continue
-    const part =
-      findPart(state, recorded) ??
-      (isEvidence || state.lostResponses.has(id) ? 'evidence' : undefined)
+    const part = findPart(state, recorded) ?? (isEvidence ? 'evidence' : undefined)
     const own = { seq, endSeq: seq, t, machine }
     // The caption of a request says enough about its grant.
     const lease = leaseChanges.get(seq)
     if (lease !== undefined && lease.kind !== 'lease.granted')
       keyEvents.push({ ...own, text: lease.sentence, shownAs: 'step', part })
-    // If a failure names a request that is still pending, its start needs a caption before the failure.
-    const endedAt = state.outcomes.get(id)?.endedAt ?? NEVER
-    if (isEvidence && event.kind === 'client.requested' && endedAt > evidence.failedAt) {
-      const text = `A client ${formatCall(describeClientCall(event, state.isV04), '')}, and waits.`
-      keyEvents.push({ ...own, text, shownAs: 'step', part })
-    }
-    const call = describeInterruptedCall(state, recorded)
-    if (call !== undefined) keyEvents.push({ ...own, text: call, shownAs: 'step', part })
     const isResult = /^(client\.(head|responded|failed)|etcdctl\.(output|exited))$/.test(event.kind)
     const isServicePower = isDiscoveryHost(machine) && event.kind.startsWith('machine.')
     if (machine !== null && !machines.has(machine) && !isResult && !isServicePower) continue
@@ -266,34 +246,18 @@ export function findKeyEvents(
       ...own,
       seq: begin.seq,
       t: begin.t,
-      text: addRequestName(text, outcome),
+      text,
       shownAs,
       part,
       ...change,
       ...doubt,
-      isTurningPoint:
-        ['process.exited', 'client.head'].includes(event.kind) || isGrant(event, outcome),
+      isTurningPoint: event.kind === 'process.exited' || event.kind === 'etcdctl.output',
     })
   }
   for (const campaign of state.campaigns.values()) keyEvents.push(toKeyEvent(campaign))
   keyEvents.push(...findExpiries([...events], history))
   keyEvents.push(...findClusterEvents([...events], history, machines, state.moves))
   return keyEvents.sort((a, b) => a.seq - b.seq)
-}
-
-/**
- * Describes the call of an application at which a trigger injects a fault, in the next microsecond. The
- * result of its request does not show that the fault can still keep the response from the application.
- */
-function describeInterruptedCall(state: ScanState, { t, event }: TraceRecord): string | undefined {
-  if (event.kind !== 'action.applied') return undefined
-  const [{ action }, { call }] = [event, state]
-  if (action.kind === 'app-call') state.call = { t, host: action.from, event: action.event }
-  if (call === undefined || t > call.t + 1 || !isHarmful(action)) return undefined
-  state.call = undefined
-  return call.event.kind === 'app.responded'
-    ? `A response of ${call.event.to} has not yet reached the application on ${call.host}.`
-    : `A request of the application on ${call.host} has just reached ${call.event.to}.`
 }
 
 /** Lists the machines that have power from the start, such as a bare one. They have no event for that. */
@@ -570,14 +534,6 @@ function describeMemberEvent(
       return `${machine} ${formatEvent(event)}.`
     case 'proxy.started':
       return `${machine} becomes a proxy.`
-    case 'client.head': {
-      // A stream of an application, such as a watch, may not end within the run.
-      const outcome = state.outcomes.get(event.id)
-      if (outcome?.action.kind !== 'raw-request' || !outcome.action.isOpen) return undefined
-      if (outcome.http === null || (outcome.endedAt ?? NEVER) - t < PROMPT_US) return undefined
-      const { description } = describeClientCall(outcome.http.event, state.isV04)
-      return `Through ${machine}, a client ${description} from now on.`
-    }
     case 'client.responded':
     case 'client.failed': {
       const { action, http } = state.outcomes.get(event.id) ?? {}
@@ -589,8 +545,6 @@ function describeMemberEvent(
         ? formatResponse(call, event)
         : formatConnectionFailure(event.failure)
       const result = isResponse ? formatCompletedCall(call, event) : formatCall(call, answer)
-      if (state.lostResponses.has(event.id))
-        return `Through ${machine}, a client ${result}, but the response is lost.`
       return (
         describeLateResult(state, event.id, call, answer) ??
         `${state.everMembers.has(machine) ? `Through ${machine}, a client` : nameClient(state, action)} ${call.isQuoted ? 'runs ' : ''}${result}${formatDoubt(state, event.id, call)}.`
@@ -712,25 +666,6 @@ function hasEffect({ isOn, faults }: ScanState, action: AppliedAction, seq: numb
 
 const isHttpTraffic = ({ kind }: AppliedAction): boolean =>
   ['request', 'raw-request', 'send', 'app-call'].includes(kind)
-
-/**
- * The request of an application is recorded on the member that receives it, so only its name tells
- * which application has sent it.
- */
-const addRequestName = (sentence: string, outcome: RequestOutcome | undefined): string =>
-  outcome?.action.kind === 'raw-request'
-    ? `${sentence.slice(0, -1)} (${outcome.action.id}).`
-    : sentence
-
-/** Whether an event grants a lock or a leadership. Of etcdctl's output, only such grants have captions. */
-function isGrant({ kind }: TraceRecord['event'], outcome: RequestOutcome | undefined): boolean {
-  if (outcome === undefined) return false
-  if (outcome.action.kind === 'etcdctl') return kind === 'etcdctl.output'
-  const route = routeOf(outcome.action)
-  const rpcs: readonly string[] = ['v3lockpb.Lock/Lock', 'v3electionpb.Election/Campaign']
-  const isQueued = route.kind === 'rpc' && rpcs.includes(route.rpc)
-  return isQueued && concludeRequest(outcome)?.kind === 'succeeded'
-}
 
 /** Whether another fault keeps the machine of this one powered off, or paused, after an event. */
 const isProlonged = (

@@ -4,7 +4,8 @@
 // `scene.ts` folds events into the visible state, using `messages.ts`, `partitions.ts`, and the
 // roles and the registry that a `SceneObserver` has read from the world. `frames.ts` groups those
 // states into frames, and `steps.ts` the frames into steps. `captions.ts` takes captions from the
-// scenario's narration, or from `key-events.ts` once the user has changed the run.
+// scenario's narration, or from `key-events.ts` once the user has changed the run. A failed run has
+// the rows of its report in place of captions.
 //
 // If a `RaftObserver` recorded the run, `raft-frames.ts` adds frames for the Raft activity, and
 // `client-operations.ts` prepares the rest of the Raft view. `raft-state.ts` looks
@@ -13,25 +14,24 @@
 
 import { hostOf } from '../../../base/address.ts'
 import { summarizeJsonLogLine } from '../../../base/text/log-line.ts'
-import { NEVER, type SimTime } from '../../../base/time.ts'
+import type { SimTime } from '../../../base/time.ts'
 import { isEtcdExecutable } from '../../../base/version.ts'
 import type { ObservedMessage, RaftHistory } from '../../../world/raft-history.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
-import type { Violation, ViolationData } from '../../invariants/invariant.ts'
-import { requestIdOf } from '../../requests/outcome.ts'
+import type { Violation } from '../../invariants/invariant.ts'
 import { collectJournalUnits, type JournalUnits, unitOfSystemdLine } from '../journal-units.ts'
 import { findLeaseOwners, type LeaseOwner } from '../lease-owners.ts'
 import type { Narration } from '../narration.ts'
 import { type BoundWhatIf, createCaptions } from './captions.ts'
 import { type ClientOperation, findClientOperations } from './client-operations.ts'
 import { type ClusterHistory, readClusterHistory } from './cluster-events.ts'
-import { buildFrames, buildLane, type Frame, type LaneSegment, type RunPoint } from './frames.ts'
+import { buildFrames, buildLane, type Frame, type LaneSegment } from './frames.ts'
 import { type Evidence, findKeyEvents, type KeyEvent } from './key-events.ts'
 import type { PlaybackMachine } from './messages.ts'
 import { addRaftFrames, findStopEvents, keepShown, markStoppedMembers } from './raft-frames.ts'
 import { type ClusterChange, findClusterChanges } from './raft-logs.ts'
 import { findCauses } from './raft-state.ts'
-import { createSteps, type PlaybackStep } from './steps.ts'
+import { createRowSteps, createSteps, type PlaybackRow, type PlaybackStep } from './steps.ts'
 import { isIgnoredVote } from './subjects.ts'
 import { type PlaybackViolation, toPlaybackViolations } from './violations.ts'
 
@@ -90,11 +90,6 @@ export interface JournalRow {
   readonly text: string
 }
 
-export interface CaptionedFailure extends RunPoint {
-  readonly text: string
-  readonly data?: ViolationData | undefined
-}
-
 export interface PlaybackSource {
   readonly events: Iterable<TraceRecord>
   readonly machines: readonly PlaybackMachine[]
@@ -116,8 +111,8 @@ export interface PlaybackSource {
   readonly whatIf?: BoundWhatIf | undefined
   /** Captions for the steps that a change has made the scenario skip, by their events. Default: none. */
   readonly skipped?: readonly { readonly seq: number | null; readonly text: string }[] | undefined
-  /** The failures of the run, in time order. Each gets a caption where there is no narration. Default: none. */
-  readonly failures?: readonly CaptionedFailure[] | undefined
+  /** The rows of a report, in time order. If given, playback stops at each of them, and has no captions. */
+  readonly rows?: readonly PlaybackRow[] | undefined
   /** Times at which a skip of seven days was completed. The trace has no event for this. */
   readonly pauses: readonly SimTime[]
   /** Sequence numbers of events that start a new frame even if nothing visible changes. */
@@ -129,49 +124,44 @@ export interface PlaybackSource {
 }
 
 export function createPlayback(source: PlaybackSource): Playback {
-  const { events, machines, narration, violations, pauses, frameStarts, whatIf } = source
+  const { events, machines, narration, violations, pauses, frameStarts, whatIf, rows } = source
   const { history = readClusterHistory() } = source
   const all = [...events]
   const names = new Set(machines.map(({ name }) => name))
-  const keyEvents = [
-    ...pauses.map((t) => createSkipEvent(all, t)),
-    ...findKeyEvents(all, names, history, collectEvidence(all, source)),
-    ...findFailureEvents(all, source),
-    ...findStops(all, source, history),
-    ...(source.skipped ?? []).flatMap(({ seq: at, text }) =>
-      all
-        .filter(({ seq }) => seq === at)
-        .map(
-          ({ seq, t }): KeyEvent => ({ seq, endSeq: seq, t, machine: null, text, shownAs: 'step' }),
-        ),
-    ),
-  ].sort((a, b) => a.seq - b.seq)
+  const keyEvents = rows && violations.length === 0 ? [] : listKeyEvents(all, source, history)
   const changedSeq = findChangedSeq(all, source)
-  const captions = createCaptions(all, { narration, keyEvents, violations, changedSeq, whatIf })
+  const captions = rows
+    ? []
+    : createCaptions(all, { narration, keyEvents, violations, changedSeq, whatIf })
   const narrationEndSeq = narration.steps.length > 0 ? changedSeq : null
   const boundaries = new Set([
     ...frameStarts,
+    ...(rows ?? []).flatMap(({ seq }) => seq ?? []),
     ...(narrationEndSeq === null ? [] : [narrationEndSeq]),
     ...captions.flatMap(({ seq, endSeq }) => [seq, endSeq ?? seq]),
     ...[...captions.flatMap(({ clauses }) => clauses), ...violations].map(({ seq }) => seq),
   ])
   const traced = buildFrames(all, machines, history, boundaries, [
     ...(source.checkTimes ?? []),
+    ...(rows ?? []).flatMap(({ at, seq }) => (seq === null ? at : [])),
     ...pauses,
   ])
   const hasMember = Object.keys(source.raft?.members ?? {}).length > 0
   const raft = hasMember || captions.some(({ show }) => show) ? source.raft : undefined
-  const { stops, frames } = createSteps({
-    captions,
-    frames:
-      raft === undefined ? traced : markStoppedMembers(addRaftFrames(traced, raft, all), raft),
-    events: all,
-    changedSeq: changedSeq ?? Number.POSITIVE_INFINITY,
-    narrationEndSeq,
-    hasRaftView: raft !== undefined,
-    hasConclusion: narration.steps.length > 0,
-    endsAtLastStep: whatIf !== undefined,
-  })
+  const played =
+    raft === undefined ? traced : markStoppedMembers(addRaftFrames(traced, raft, all), raft)
+  const { stops, frames } = rows
+    ? createRowSteps(rows, played, raft ? 'raft' : 'cluster')
+    : createSteps({
+        captions,
+        frames: played,
+        events: all,
+        changedSeq: changedSeq ?? Number.POSITIVE_INFINITY,
+        narrationEndSeq,
+        hasRaftView: raft !== undefined,
+        hasConclusion: narration.steps.length > 0,
+        endsAtLastStep: whatIf !== undefined,
+      })
   const lanes = Object.fromEntries(machines.map(({ name }) => [name, buildLane(name, frames)]))
   const leading = Object.values(lanes).flatMap((lane) =>
     lane.flatMap(({ state, term }) => (state === 'leader' ? [term] : [])),
@@ -204,12 +194,33 @@ export function createPlayback(source: PlaybackSource): Playback {
               const machine = all.find(({ seq }) => seq === endSeq)?.machine ?? frame?.focus
               return frame && machine && !isCollapsed ? findCauses(raft, machine, frame.t) : []
             }),
-            operations: findClientOperations(all, machines),
+            operations: rows ? [] : findClientOperations(all, machines),
             leaseOwners: findLeaseOwners(all),
             joins: findJoins(all, machines),
             ignoredVotes: all.filter(isIgnoredVote).map(({ t, machine }) => ({ t, machine })),
           },
   }
+}
+
+function listKeyEvents(
+  events: readonly TraceRecord[],
+  source: PlaybackSource,
+  history: ClusterHistory,
+): readonly KeyEvent[] {
+  const { machines, pauses, violations, skipped = [] } = source
+  const names = new Set(machines.map(({ name }) => name))
+  return [
+    ...pauses.map((t) => createSkipEvent(events, t)),
+    ...findKeyEvents(events, names, history, collectEvidence(violations)),
+    ...findStops(events, source, history),
+    ...skipped.flatMap(({ seq: at, text }) =>
+      events
+        .filter(({ seq }) => seq === at)
+        .map(
+          ({ seq, t }): KeyEvent => ({ seq, endSeq: seq, t, machine: null, text, shownAs: 'step' }),
+        ),
+    ),
+  ].sort((a, b) => a.seq - b.seq)
 }
 
 /**
@@ -227,53 +238,11 @@ function findStops(
   return findStopEvents(markStoppedMembers(frames, raft), events)
 }
 
-/** Collects the requests and leases that the failures and violations are about. */
-function collectEvidence(
-  events: readonly TraceRecord[],
-  { failures = [], violations }: PlaybackSource,
-): Evidence {
-  const data = [...failures, ...violations].flatMap((one) => one.data ?? [])
-  // An HTTP message does not contain the ID of its request, but the event that has caused it does.
-  const findRequest = (seq: number): string | [] => {
-    const record = events.find((one) => one.seq === seq)
-    if (record === undefined) return []
-    return record.event.kind.startsWith('http.')
-      ? findRequest(record.cause)
-      : (requestIdOf(record) ?? [])
-  }
-  const shown = failures
-    .flatMap(({ seq }) => violations.find((one) => one.seq === seq)?.causes ?? [])
-    .flatMap(findRequest)
-  return {
-    requests: new Set([...data.flatMap(({ requests = [] }) => requests), ...shown]),
-    leases: new Set(data.flatMap(({ lease }) => lease ?? [])),
-    failedAt: failures[0]?.at ?? NEVER,
-  }
-}
-
-/** Returns a key event for each failure. Of several at the same point, the first stands for all. */
-function findFailureEvents(events: readonly TraceRecord[], { failures = [] }: PlaybackSource) {
-  return failures.flatMap((failure, position): KeyEvent | [] => {
-    const { at, text } = failure
-    const last = events.findLast(({ t, seq }) =>
-      failure.seq === null ? t <= at : seq <= failure.seq,
-    )
-    const previous = failures[position - 1]
-    if (last === undefined || (previous?.at === at && previous.seq === failure.seq)) return []
-    const { seq } = last
-    const restsAt = failure.seq === null && at > last.t ? at : undefined
-    return {
-      seq,
-      endSeq: seq,
-      t: at,
-      machine: null,
-      text,
-      shownAs: 'step',
-      part: 'failure',
-      restsAt,
-    }
-  })
-}
+/** Collects the requests and leases that the violations are about. */
+const collectEvidence = (violations: readonly Violation[]): Evidence => ({
+  requests: new Set(violations.flatMap(({ data }) => data?.requests ?? [])),
+  leases: new Set(violations.flatMap(({ data }) => data?.lease ?? [])),
+})
 
 function findChangedSeq(
   events: readonly TraceRecord[],

@@ -4,8 +4,8 @@ import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { classifyExchange } from '../format-http.ts'
 import { hasPart } from '../picture-parts.ts'
-import type { Caption } from './captions.ts'
-import { type Frame, frameIndexOf, frameIndexOfPoint } from './frames.ts'
+import { type Caption, PLAIN_CAPTION } from './captions.ts'
+import { type Frame, frameIndexOf, frameIndexOfPoint, type RunPoint } from './frames.ts'
 
 /**
  * The `cluster` view shows the machines and the discovery registry. The `raft` view shows the
@@ -14,7 +14,7 @@ import { type Frame, frameIndexOf, frameIndexOfPoint } from './frames.ts'
 export type StageView = 'cluster' | 'raft'
 
 /** A playback step: a caption and its range of frames. */
-export interface PlaybackStep extends Omit<Caption, 'seq' | 'restsAt'> {
+export interface PlaybackStep extends Omit<Caption, 'seq'> {
   readonly first: number
   /** The index of the step's last frame, at which playback pauses. Never less than `first`. */
   readonly last: number
@@ -56,27 +56,19 @@ export function createSteps(source: StepSource) {
   const views = source.hasRaftView ? chooseViews(source, ranges) : []
   const frames = [...all]
   let last = -1
-  const stops = captions.map(({ seq: _, restsAt, ...caption }, position): PlaybackStep => {
+  const stops = captions.map(({ seq: _, ...caption }, position): PlaybackStep => {
     const range = ranges[position] ?? []
     const view = views[position] ?? 'cluster'
     // Before a change, a step must not go on to a heartbeat that may belong to the changed run.
     const isNextNarrated = (captions[position + 1]?.seq ?? 0) < source.changedSeq
     const isSummary = caption.isCollapsed && view === 'raft' && isNextNarrated
     const limit = limits[position] ?? all.length
-    const failure = { at: restsAt ?? 0, seq: restsAt === undefined ? caption.endSeq : null }
     const ownEnd =
-      caption.beforeFailure !== undefined
-        ? frameIndexOfPoint(all, failure)
-        : caption.endSeq !== null
-          ? findOwnEnd(
-              all,
-              frameIndexOf(all, caption.endSeq),
-              limit,
-              caption.show ? 'picture' : view,
-            )
-          : position === captions.length - 1
-            ? all.length - 1
-            : (starts[position] ?? 0) + countOwnFrames(range, isSummary) - 1
+      caption.endSeq !== null
+        ? findOwnEnd(all, frameIndexOf(all, caption.endSeq), limit, caption.show ? 'picture' : view)
+        : position === captions.length - 1
+          ? all.length - 1
+          : (starts[position] ?? 0) + countOwnFrames(range, isSummary) - 1
     const heartbeat = hasPart(caption.show ?? [], 'heartbeats')
       ? all.findIndex(({ source }, at) => at >= ownEnd && at < limit && source === 'heartbeat')
       : -1
@@ -92,6 +84,34 @@ export function createSteps(source: StepSource) {
   })
   const played = source.endsAtLastStep ? frames.slice(0, last + 1) : frames
   return addPauses(stops, played, source.hasConclusion)
+}
+
+/** A row of a report, at which playback stops. */
+export interface PlaybackRow extends RunPoint {
+  readonly actor: string
+  readonly text: string
+}
+
+/**
+ * Returns one step for each row, and the frames. Rows that share a frame each get a copy of it. The
+ * frames after the last row remain, so that the rest of the run can be played.
+ */
+export function createRowSteps(
+  rows: readonly PlaybackRow[],
+  all: readonly Frame[],
+  view: StageView,
+) {
+  const ranges: (readonly Frame[])[] = []
+  let [next, first] = [0, 0]
+  const stops = rows.map((row, position): PlaybackStep => {
+    const end = Math.max(next, frameIndexOfPoint(all, row) + 1, 1)
+    const range = all.slice(Math.min(next, end - 1), end)
+    const step = { step: position + 1, first, last: first + range.length - 1, view }
+    ranges.push(range)
+    ;[next, first] = [end, step.last + 1]
+    return { ...PLAIN_CAPTION, ...step, endSeq: row.seq, text: `${row.actor}: ${row.text}` }
+  })
+  return { stops, frames: [...ranges, all.slice(next)].flat() }
 }
 
 /**

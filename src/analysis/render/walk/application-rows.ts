@@ -14,6 +14,10 @@ export interface ApplicationLogRow {
   readonly kind: string
   /** One line. */
   readonly text: string
+  /** For the start or the end of an application's process: its state from then on. */
+  readonly state?: 'running' | 'exited' | 'killed'
+  /** For a call that was granted a lease: the ID of that lease, in hexadecimal. */
+  readonly lease?: string
 }
 
 /** The kinds of row to show. The trace itself has the others, which are faults and elections. */

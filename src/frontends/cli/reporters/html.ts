@@ -5,6 +5,7 @@ import type {
   ReportedFailure,
   ReportedScenario,
 } from '../../playground/embedded.ts'
+import { listReportRows } from '../../playground/report/page-report.ts'
 import { embedInPage, readCustomScenario, readPage } from '../playground-page.ts'
 import {
   formatEarlyStop,
@@ -65,6 +66,7 @@ class HtmlReport {
         ...(report.injected ?? []).map((step) => `Fault: ${step}`),
       ],
       failureCount: failures.length,
+      rows: report.facts ? listReportRows(report.facts) : [],
       reproCommand,
       fingerprint: stats?.fingerprint ?? '',
       // The page reruns the scenario file unchanged, so a run whose version was overridden with

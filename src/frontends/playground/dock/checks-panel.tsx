@@ -4,8 +4,9 @@ import { capitalize } from '../../../base/text/capitalize.ts'
 import { isViolation } from '../../../harness/engine/failure.ts'
 import { saveRun, seek } from '../player/player.ts'
 import { formatFailureTitle } from '../report/failure-title.ts'
-import { FailureFacts } from '../report/failure-view.tsx'
-import { selectedFailure, showFailure } from '../report/failures.ts'
+import { FailureDetails, FailureMessage } from '../report/failure-view.tsx'
+import { currentFailure, selectedFailure, showFailure } from '../report/failures.ts'
+import type { PageReport } from '../report/page-report.ts'
 import { differsFromReport } from '../report/report.tsx'
 import type { ShownFailure } from '../report/result.ts'
 import {
@@ -19,11 +20,12 @@ import {
   playback,
   violations,
 } from '../state.ts'
-import { RunFacts } from './run-facts.tsx'
+import { LaneNames, ReportRows } from './report-rows.tsx'
+import { RunFacts, StateLines } from './run-facts.tsx'
 
 /** Shows why the run fails, its steps and assertions, its report, and the invariants that hold. */
 export function ChecksPanel() {
-  const { checks, result, isLesson } = currentRun.value
+  const { checks, result, isLesson, report } = currentRun.value
   const highlighted = highlightedFailures.value
   const isHighlighted = (invariant: string): boolean =>
     highlighted.some((failure) => isViolation(failure) && failure.name === invariant)
@@ -51,8 +53,9 @@ export function ChecksPanel() {
           since.
         </p>
       )}
+      {report && <ReportView report={report} failures={highlighted} />}
       {!isLesson && result.remarks.map((remark) => <p key={remark}>{remark}</p>)}
-      <Failures failures={highlighted} />
+      {report === null && <Failures failures={highlighted} />}
       {last !== undefined && <ViolationDetails key={last.invariant} violation={last} />}
       {violated.length > 1 && <h3>Earlier violations</h3>}
       {violated.slice(0, -1).map(({ invariant, seq, short }) => (
@@ -62,8 +65,8 @@ export function ChecksPanel() {
           </button>
         </p>
       ))}
-      <StepResults />
-      <RunFacts />
+      {report === null && <StepResults />}
+      {report === null && <RunFacts />}
       <h3>
         {held.length === checks.length
           ? `All ${exercised.length} exercised invariants hold`
@@ -106,30 +109,92 @@ function ChangedExpectations() {
   )
 }
 
+const findExpanded = (failures: readonly ShownFailure[]): ShownFailure | undefined =>
+  failures.find((failure) => failure === currentFailure.value) ??
+  failures.find((failure) => failure === selectedFailure.value) ??
+  failures[0]
+
+/** Shows the message of a failure, the rows of the report directly below it, and then the details. */
+function ReportView({
+  report,
+  failures,
+}: {
+  report: PageReport
+  failures: readonly ShownFailure[]
+}) {
+  const failure = findExpanded(failures)
+  return (
+    <>
+      <section class="run-report">
+        <div class="report-heading">
+          {failure && (
+            <div class="failure">
+              <FailureTitle failure={failure} isExpanded />
+              <FailureMessage failure={failure} />
+            </div>
+          )}
+          <LaneNames lanes={report.lanes} />
+        </div>
+        <ReportRows report={report} />
+      </section>
+      {report.lanes.length > 0 && (
+        <p class="quiet">
+          A blue bar shows that a host holds keys through a lease, and a red one that it is paused,
+          killed or cut off. The rows are a selection: the App tab has every call.
+        </p>
+      )}
+      {failure && <FailureDetails failure={failure} />}
+      <section class="run-facts">
+        <StateLines lines={report.state} />
+      </section>
+      <Narration paragraphs={report.narration} />
+    </>
+  )
+}
+
+function Narration({ paragraphs }: { paragraphs: PageReport['narration'] }) {
+  if (paragraphs.length === 0) return null
+  return (
+    <details class="step-results">
+      <summary>The narration of the scenario</summary>
+      <ol>
+        {paragraphs.map(({ seq, text }, position) => (
+          <li key={position}>
+            <button type="button" onClick={() => seek(frameIndexOfEvent(seq))}>
+              {text}
+            </button>
+          </li>
+        ))}
+      </ol>
+    </details>
+  )
+}
+
 function Failures({ failures }: { failures: readonly ShownFailure[] }) {
   const expanded = failures.find((failure) => failure === selectedFailure.value) ?? failures[0]
   return (
     <>
       {failures.map((failure) => (
         <section key={`${failure.at} ${failure.message}`} class="failure">
-          <h2>
-            <button
-              type="button"
-              aria-expanded={failure === expanded}
-              onClick={() => showFailure(failure)}
-            >
-              <span class="bad" aria-hidden="true">
-                ✕
-              </span>{' '}
-              {formatFailureTitle(failure)}
-            </button>
-          </h2>
-          {failure === expanded && <FailureFacts failure={failure} />}
+          <FailureTitle failure={failure} isExpanded={failure === expanded} />
+          {failure === expanded && <FailureMessage failure={failure} />}
+          {failure === expanded && <FailureDetails failure={failure} />}
         </section>
       ))}
     </>
   )
 }
+
+const FailureTitle = ({ failure, isExpanded }: { failure: ShownFailure; isExpanded: boolean }) => (
+  <h2>
+    <button type="button" aria-expanded={isExpanded} onClick={() => showFailure(failure)}>
+      <span class="bad" aria-hidden="true">
+        ✕
+      </span>{' '}
+      {formatFailureTitle(failure)}
+    </button>
+  </h2>
+)
 
 const STEP_MARKS = { ...OPERATION_MARKS, applied: '•' }
 

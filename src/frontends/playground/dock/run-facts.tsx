@@ -56,11 +56,18 @@ function Facts({ report }: { report: Report }) {
           </li>
         ))}
       </ol>
-      {formatState(report, {}).map((line, position) => (
-        <p key={position} class={line.startsWith(' ') ? 'state-row' : undefined}>
-          {line}
-        </p>
-      ))}
+      <StateLines lines={formatState(report, {})} />
     </>
   )
 }
+
+/** Shows the lines that follow the rows of a report in the terminal. */
+export const StateLines = ({ lines }: { lines: readonly string[] }) => (
+  <>
+    {lines.map((line, position) => (
+      <p key={position} class={line.startsWith(' ') ? 'state-row' : undefined}>
+        {line}
+      </p>
+    ))}
+  </>
+)

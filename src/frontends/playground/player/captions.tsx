@@ -38,6 +38,7 @@ import {
   previousStep,
   returnToOriginal,
   runWhatIf,
+  seek,
   wayBack,
 } from './player.ts'
 import { Transport } from './transport.tsx'
@@ -106,6 +107,10 @@ function PlaybackControls() {
         <button type="button" class="next" onClick={() => void returnToOriginal()}>
           {currentRun.value.isLesson ? 'Back to lesson' : 'Undo changes'}
         </button>
+      ) : isOver && currentRun.value.report ? (
+        <button type="button" class="next" onClick={() => seek(playback.value.stops[0]?.last ?? 0)}>
+          First row
+        </button>
       ) : isOver ? (
         <button type="button" class="next" onClick={openNextScenario}>
           {following === undefined ? 'All lessons' : 'Next lesson'} <span class="key">→</span>
@@ -137,11 +142,18 @@ function Caption() {
     const { description, title = '' } = findScenario(loadingScenario.value) ?? {}
     return <CaptionText text={description || title} />
   }
-  const { title, description } = currentRun.value
+  const { title, description, report } = currentRun.value
   const stop = playback.value.stops[stepIndex.value]
   const failure = currentFailure.value
-  const before = stop?.last === cursor.value ? stop.beforeFailure : undefined
-  if (failure !== undefined) return <FailureCaption failure={failure} before={before ?? ''} />
+  if (failure !== undefined) return <FailureCaption failure={failure} />
+  if (report !== null && stop !== undefined) {
+    const isAfter = cursor.value > stop.last
+    return (
+      <CaptionText
+        text={isAfter ? 'The run goes on after the last row of its report.' : stop.text}
+      />
+    )
+  }
   // The first frame shows the scenario's description.
   const isStart = cursor.value === 0 && (description !== '' || stop?.ask !== '')
   if (stop === undefined || isStart) {

@@ -31,7 +31,7 @@ import {
   findScenario,
   frameIndexAt,
   frameIndexOf,
-  frameIndexOfPoint,
+  frameIndexOfFailure,
   highlightedFailures,
   injectionTime,
   isBusy,
@@ -111,8 +111,9 @@ function advance(mayAnimate: boolean, onRest: () => void): void {
   seek(cursor.value)
   if (step === undefined) return
   const question = questions.value.find(({ at }) => at > cursor.value && at < step.last)
-  // A step with a picture says itself which violation it is about.
-  const end = question?.at ?? (step.show ? undefined : nextViolationIndex(step.last)) ?? step.last
+  // A step with a picture says itself which violation it is about, and a report has a row for each failure.
+  const isWhole = step.show || currentRun.value.report !== null
+  const end = question?.at ?? (isWhole ? undefined : nextViolationIndex(step.last)) ?? step.last
   const isAnimated =
     mayAnimate && !step.isCollapsed && !matchMedia('(prefers-reduced-motion: reduce)').matches
   isPlaying.value = true
@@ -149,7 +150,7 @@ function nextViolationIndex(end: number): number | undefined {
   const { frames, violations } = playback.value
   const later = [
     ...violations.map(({ seq }) => frameIndexOf(frames, seq)),
-    ...highlightedFailures.value.map((failure) => frameIndexOfPoint(frames, failure)),
+    ...highlightedFailures.value.map(frameIndexOfFailure),
   ].filter((at) => at > cursor.value && at <= end)
   return later.length === 0 ? undefined : Math.min(...later)
 }

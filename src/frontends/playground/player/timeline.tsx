@@ -13,7 +13,7 @@ import {
   faultPreview,
   formatTime,
   formatTimestamp,
-  frameIndexOfPoint,
+  frameIndexOfFailure,
   highlightedFailures,
   knownUntil,
   playback,
@@ -147,7 +147,7 @@ function Lanes({ width, axis }: { width: number; axis: Axis }) {
         <path
           key={`${failure.at} ${failure.message}`}
           class="failure-marker"
-          d={`M${xOf(shown, frameIndexOfPoint(shown.frames, failure), axis)} 6v76`}
+          d={`M${xOf(shown, frameIndexOfFailure(failure), axis)} 6v76`}
         />
       ))}
       {violations.value.length > 0 && <ViolationMarker x={now} names={names} pitch={pitch} />}

@@ -19,12 +19,15 @@ const OUTCOME_LABELS: Readonly<Record<RunResult['outcome'], string>> = {
   incomplete: 'Incomplete',
 }
 
-/** Shows a failure's message, its expected and received values, and its source line. */
-export function FailureFacts({ failure }: { failure: RunFailure }) {
+export const FailureMessage = ({ failure }: { failure: RunFailure }) => (
+  <p class="failure-message">{formatCause(failure)}</p>
+)
+
+/** Shows a failure's expected and received values, its source line and its hint. */
+export function FailureDetails({ failure }: { failure: RunFailure }) {
   const { expected, received, nearest, location, hint } = failure
   return (
     <div class="failure-facts">
-      <p class="failure-message">{formatCause(failure)}</p>
       {expected !== undefined && (
         <dl class="values">
           <dt>Expected</dt>
@@ -71,12 +74,11 @@ function openDetails(): void {
   isDockOpen.value = true
 }
 
-/** Replaces the caption in the frame in which a failure occurs. `before` says what else happens there. */
-export function FailureCaption({ failure, before }: { failure: ShownFailure; before: string }) {
+/** Replaces the caption in the frame in which a failure occurs. */
+export function FailureCaption({ failure }: { failure: ShownFailure }) {
   return (
     <div>
       <p class="caption long" data-testid="caption">
-        {before && `${before} `}
         <span class="bad">✕</span> {formatFailureTitle(failure)}.
       </p>
       <p class="note failure-note">{formatCause(failure).split('\n', 1)}</p>

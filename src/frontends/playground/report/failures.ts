@@ -5,10 +5,10 @@ import {
   activeTab,
   currentRun,
   cursor,
-  frameIndexOfPoint,
+  frameIndexOfFailure,
   highlightedFailures,
-  playback,
   sandbox,
+  showTab,
 } from '../state.ts'
 import type { ShownFailure } from './result.ts'
 
@@ -18,21 +18,21 @@ export const selectedFailure = signal<ShownFailure | null>(null)
 /** The failure that occurs in the current frame, if any. */
 export const currentFailure = computed(() => {
   const here = highlightedFailures.value.filter(
-    (failure) => frameIndexOfPoint(playback.value.frames, failure) === cursor.value,
+    (failure) => frameIndexOfFailure(failure) === cursor.value,
   )
   return here.find((failure) => failure === selectedFailure.value) ?? here[0]
 })
 
 /** Seeks to a failure and shows its details. */
 export function showFailure(failure: ShownFailure): void {
-  seek(frameIndexOfPoint(playback.value.frames, failure))
+  seek(frameIndexOfFailure(failure))
   selectedFailure.value = failure
   activeTab.value = 'checks'
 }
 
 /**
  * Sets the initial view of a newly opened run: the controls of a sandbox, or else the first
- * failure.
+ * failure and the report.
  */
 export function showInitialView(): void {
   const [first] = highlightedFailures.value
@@ -40,6 +40,7 @@ export function showInitialView(): void {
     seek(lastFrameOf(currentRun.value))
     activeTab.value = 'sandbox'
   } else if (first !== undefined) showFailure(first)
+  if (currentRun.value.report !== null) showTab('checks')
 }
 
 export const lastFrameOf = (run: PlaygroundRun): number => run.playback.frames.length - 1

@@ -1,9 +1,10 @@
 import { computed, signal } from '@preact/signals'
 import { formatCount } from '../../../base/text/format-count.ts'
+import { StaticRows } from '../dock/report-rows.tsx'
 import type { Report, ReportedFailure, ReportedScenario } from '../embedded.ts'
 import { currentRun, embedded, isEdited, runSpec } from '../state.ts'
 import { formatFailureTitle } from './failure-title.ts'
-import { FailureFacts } from './failure-view.tsx'
+import { FailureDetails, FailureMessage } from './failure-view.tsx'
 
 /** Whether the list of results is shown in place of the playground. */
 export const isReportShown = signal(embedded.report !== undefined && location.hash.length <= 1)
@@ -90,7 +91,7 @@ function ScenarioResult({ result }: { result: ReportedScenario }) {
 }
 
 function FailedRun({ run, isOpen }: { run: ReportedFailure; isOpen: boolean }) {
-  const { seed, failure, failureCount, remarks, reproCommand, link } = run
+  const { seed, failure, failureCount, rows, remarks, reproCommand, link } = run
   return (
     <details class="failure" open={isOpen}>
       <summary>
@@ -100,7 +101,9 @@ function FailedRun({ run, isOpen }: { run: ReportedFailure; isOpen: boolean }) {
           {failureCount > 1 && `, first of ${failureCount} failures`}
         </span>
       </summary>
-      {failure !== null && <FailureFacts failure={failure} />}
+      {failure !== null && <FailureMessage failure={failure} />}
+      <StaticRows rows={rows} />
+      {failure !== null && <FailureDetails failure={failure} />}
       {remarks.map((remark) => (
         <p key={remark}>{remark}</p>
       ))}

@@ -1,13 +1,10 @@
 import type { RunPoint } from '../../../analysis/render/playback/frames.ts'
-import type { CaptionedFailure } from '../../../analysis/render/playback/playback.ts'
 import type { RunFailure } from '../../../harness/engine/failure.ts'
 import { isViolation } from '../../../harness/engine/failure.ts'
-import { formatCause } from '../../../harness/report/format-failures.ts'
 import { formatReproCommand, type Run } from '../../../harness/run/run.ts'
 import type { Execution } from '../execute.ts'
 import type { RunSpec } from '../run-spec.ts'
 import { sandboxOf } from '../sandbox.ts'
-import { formatFailureTitle } from './failure-title.ts'
 import { listStepResults, type StepResult } from './step-results.ts'
 
 /** The verdict on a run. */
@@ -53,19 +50,6 @@ export function createRunResult(execution: Execution, spec: RunSpec): RunResult 
     reproCommand: findReproCommand(execution, spec),
   }
 }
-
-/** Gives each failure the text of its caption, and the data of the assertion or step that has failed. */
-export const toCaptionedFailures = (
-  { expectations }: Run,
-  failures: readonly ShownFailure[],
-): readonly CaptionedFailure[] =>
-  failures.map((failure) => {
-    const { kind, name, at, seq } = failure
-    const [cause = ''] = formatCause(failure).split('\n', 1)
-    const text = kind === 'invariant' ? cause : `${formatFailureTitle(failure)}. ${cause}`
-    const result = expectations.find((one) => !one.holds && one.expectation.text === name)
-    return { at, seq, text, data: kind === 'step' ? { requests: [name] } : result?.data }
-  })
 
 const summarizeVerdict = ({ verdict, failures }: Run) => ({
   outcome: verdict.kind,

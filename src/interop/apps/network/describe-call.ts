@@ -1,14 +1,16 @@
-import { nameEnums } from '../../../etcd/api/message-forms.ts'
-import { METHODS } from '../../../etcd/api/methods.ts'
-import { grpcMethodOf } from '../../../etcd/api/route.ts'
+import { formatLeaseId } from '../../../base/text/hex-id.ts'
+import { METHODS, type MethodName } from '../../../etcd/api/methods.ts'
+import { grpcMethodOf, routeOf } from '../../../etcd/api/route.ts'
+import { parseBody } from '../../../etcd/client/read-call.ts'
 import { parseV3Response } from '../../../etcd/client/v3-call.ts'
+import type { CallFacts } from '../../../harness/report/calls.ts'
 import type { GrpcBody } from '../../../sim/network/http.ts'
 import type { Call } from './calls.ts'
 import type { AnswerKind } from './contacts.ts'
+import { formatMessage } from './format-message.ts'
 
 const MAX_BODY_LENGTH = 200
-const MAX_REQUEST_LENGTH = 60
-const OMITTED_FIELDS: ReadonlySet<string> = new Set(['header', 'password', 'token'])
+const MAX_REQUEST_LENGTH = 120
 /** Matches the `header` field of a JSON gateway response, which would fill a whole timeline row. */
 const JSON_HEADER = /"header":\s*\{[^{}]*\},?/g
 
@@ -22,50 +24,114 @@ export function isStreamingRpc(path: string): boolean {
 export const describePath = (path: string): string =>
   grpcMethodOf({ path })?.replace(/^\w+\./, '') ?? path
 
-/** Describes a request for the timeline: `m1 KV/Put {key: "a", value: "1"}`. */
-export function describeCall(call: Call, body: string | GrpcBody): string {
+type Target = Pick<Call, 'method' | 'path'>
+
+/** Describes a request without its server: `KV/Put {key: "a", value: "1"}`. */
+export function describeRequest(call: Target, body: string | GrpcBody): string {
   const rpc = grpcMethodOf(call)
-  if (rpc === undefined || typeof body === 'string')
-    return `${call.callee} ${call.method} ${call.path} ${clip(shorten(body), MAX_REQUEST_LENGTH)}`.trimEnd()
-  const messages = body.messages.map((message) =>
-    clip(formatFields(nameEnums(METHODS[rpc][0], message)), MAX_REQUEST_LENGTH),
-  )
-  return [call.callee, describePath(call.path), ...messages].join(' ')
+  if (rpc !== undefined && typeof body !== 'string') {
+    const messages = body.messages.map((message) => formatMessage(METHODS[rpc][0], message))
+    return [describePath(call.path), ...messages].join(' ')
+  }
+  const text = readGatewayBody(call, 0, body)?.text ?? clip(shorten(body), MAX_REQUEST_LENGTH)
+  return `${call.method} ${call.path} ${text}`.trimEnd()
+}
+
+/**
+ * Reads the body of a unary call of the JSON gateway, whose keys and values are in base64.
+ * @param side 0 for the request, and 1 for the response.
+ */
+function readGatewayBody(call: Target, side: 0 | 1, body: string | GrpcBody) {
+  const route = routeOf(call)
+  if (route.kind !== 'rpc' || METHODS[route.rpc][2] === 'stream' || body === '') return undefined
+  const name = METHODS[route.rpc][side]
+  const message = parseBody(name, body)
+  return message && { rpc: route.rpc, message, text: formatMessage(name, message) }
 }
 
 /** Describes the messages that a client sends on a watch stream, which give its keys and revision. */
 export function describeWatchRequests(call: Call, { messages }: GrpcBody): readonly string[] {
   if (grpcMethodOf(call) !== 'etcdserverpb.Watch/Watch') return []
-  return messages.map(
-    (message) => `${call.callee} ${describePath(call.path)} ${formatFields(message)}`,
-  )
+  return messages.map((message) => describeRequest(call, { kind: 'grpc', messages: [message] }))
 }
 
-/** Describes a response or one chunk of it, and reports whether the call failed. */
+const EFFECTS: { readonly [M in MethodName]?: CallFacts['effect'] } = {
+  'etcdserverpb.KV/Put': 'write',
+  'etcdserverpb.KV/DeleteRange': 'write',
+  'etcdserverpb.KV/Txn': 'write',
+  'v3lockpb.Lock/Lock': 'write',
+  'v3lockpb.Lock/Unlock': 'write',
+  'v3electionpb.Election/Campaign': 'write',
+  'v3electionpb.Election/Proclaim': 'write',
+  'v3electionpb.Election/Resign': 'write',
+  'etcdserverpb.Lease/LeaseGrant': 'upkeep',
+  'etcdserverpb.Lease/LeaseKeepAlive': 'upkeep',
+  'etcdserverpb.Lease/LeaseRevoke': 'upkeep',
+}
+
+/**
+ * Returns the facts by which a report chooses among calls.
+ * @param text The request and its result, without the server.
+ * @param error How the call has failed, without IDs or other details that differ between calls.
+ */
+export function toCallFacts(call: Target, text: string, error?: string): CallFacts {
+  const route = routeOf(call)
+  const usual = call.method === 'GET' || route.kind === 'rpc' ? 'read' : 'write'
+  const effect = (route.kind === 'rpc' && EFFECTS[route.rpc]) || usual
+  // The calls for different leases are alike.
+  const signature = effect === 'upkeep' ? `${route.path} ${error}` : text
+  return { effect, signature, ...(error && { error: `${call.method} ${route.path} ${error}` }) }
+}
+
+/** Like `toCallFacts`, for a connection that has failed before or between calls. */
+export const toConnectionFacts = (signature: string, error: string): CallFacts => ({
+  effect: 'read',
+  signature,
+  error,
+})
+
+/** A response, or one chunk of it. */
+interface ResponseDescription {
+  readonly text: string
+  /** Present if the call has failed. See `toCallFacts`. */
+  readonly error?: string
+  /** See `ApplicationLogRow.lease`. */
+  readonly lease?: string
+}
+
 export function describeResponse(
   call: Call,
   status: number,
   { body, grpc }: { readonly body: string; readonly grpc?: GrpcBody },
-) {
+): ResponseDescription {
   const rpc = grpcMethodOf(call)
-  if (rpc === undefined || status >= 400)
-    return { text: `${status} ${shorten(body.replace(JSON_HEADER, ''))}`, isFailure: status >= 400 }
+  if (rpc === undefined || status >= 400) {
+    const read = status < 400 ? readGatewayBody(call, 1, body) : undefined
+    if (read) return { text: `${status} ${read.text}`, ...readGrant(read.rpc, read.message) }
+    const text = `${status} ${shorten(body.replace(JSON_HEADER, ''))}`
+    return status < 400 ? { text } : { text, error: `status ${status}` }
+  }
   const { messages, failure } = parseV3Response(rpc, grpc)
   if (failure !== undefined)
-    return { text: `${failure.text} (code ${failure.code})`, isFailure: true }
+    return { text: `${failure.text} (code ${failure.code})`, error: failure.text }
   const isRenewal = rpc === 'etcdserverpb.Lease/LeaseKeepAlive'
   const expired = messages.find((message) => isRenewal && 'ttl' in message && message.ttl === 0)
-  if (expired !== undefined && 'id' in expired) {
-    return { text: `lease ${expired.id} has expired`, isFailure: true }
-  }
-  const isFailure = messages.some(
+  if (expired !== undefined && 'id' in expired)
+    return { text: `lease ${expired.id} has expired`, error: 'expired' }
+  const isCompacted = messages.some(
     (message) => 'compactRevision' in message && message.compactRevision !== 0,
   )
   return {
-    text: messages.map((message) => formatFields(nameEnums(METHODS[rpc][1], message))).join(' '),
-    isFailure,
+    text: messages.map((message) => formatMessage(METHODS[rpc][1], message)).join(' '),
+    ...(isCompacted && { error: 'compacted' }),
+    ...readGrant(rpc, messages[0]),
   }
 }
+
+const readGrant = (rpc: MethodName, response: object = {}): Pick<ResponseDescription, 'lease'> =>
+  rpc === 'etcdserverpb.Lease/LeaseGrant' && 'id' in response
+    ? { lease: formatLeaseId(String(response.id)) }
+    : {}
 
 /** The body of a v2 response that is a result, not a failure: no such key, or a failed comparison. */
 const V2_RESULT = /"errorCode":(100|101|105)\b/
@@ -92,22 +158,3 @@ const clip = (text: string, length: number): string =>
 
 const shorten = (body: string | GrpcBody): string =>
   (typeof body === 'string' ? body : '').slice(0, MAX_BODY_LENGTH).trim().replace(/\s+/g, ' ')
-
-/** In any other field, "0" is a 64-bit zero. */
-const BYTES_FIELDS = /^(key|value|rangeEnd|name)$/
-
-/** Formats a message without the fields that have their default value, except for a Txn's result. */
-function formatFields(value: unknown): string {
-  if (typeof value === 'string') return JSON.stringify(value.slice(0, MAX_BODY_LENGTH))
-  if (typeof value !== 'object' || value === null) return String(value)
-  if (Array.isArray(value)) return `[${value.slice(0, 5).map(formatFields).join(', ')}]`
-  const fields = Object.entries(value).filter(
-    ([name, field]) =>
-      name === 'succeeded' ||
-      (field &&
-        (field !== '0' || BYTES_FIELDS.test(name)) &&
-        field.length !== 0 &&
-        !OMITTED_FIELDS.has(name)),
-  )
-  return `{${fields.map(([name, field]) => `${name}: ${formatFields(field)}`).join(', ')}}`
-}

@@ -13,9 +13,11 @@ import type { SentCall } from '../slow-calls.ts'
 import type { Call } from './calls.ts'
 import {
   classifyAnswer,
-  describeCall,
+  describeRequest,
   describeResponse,
   describeWatchRequests,
+  toCallFacts,
+  toConnectionFacts,
 } from './describe-call.ts'
 import type { TcpSocket } from './tcp.ts'
 
@@ -32,6 +34,8 @@ interface OpenRequest {
   readonly connection: Connection
   readonly upstream: UpstreamRequest
   readonly call: Call
+  /** The description of the request. */
+  readonly summary: string
   /** The client's record of the call. Undefined for a gRPC stream. */
   readonly sent: SentCall | undefined
   /**
@@ -83,12 +87,18 @@ export class SimulatedPorts {
 
   /** Adds a timeline row for each stream whose client has not noticed that its connection is gone. */
   reportDeadStreams(): void {
-    for (const { connection, call, upstream } of this.streams) {
-      if (!connection.socket.peer?.isHalfOpen) continue
-      const stream = describeCall(call, upstream.request.body)
-      const text = `${stream}: still waits on a half-open connection, which a keepalive would detect`
-      this.runtime.timeline.add('failed', call.caller, text)
+    for (const stream of this.streams) {
+      if (!stream.connection.socket.peer?.isHalfOpen) continue
+      const result = 'still waits on a half-open connection, which a keepalive would detect'
+      this.addRow(stream.call, `${stream.summary}: ${result}`, { error: 'half-open' })
     }
+  }
+
+  /** @param text The request and its result, without the server. */
+  private addRow(call: Call, text: string, { error, lease }: { error?: string; lease?: string }) {
+    const facts = { call: toCallFacts(call, text, error), ...(lease && { lease }) }
+    const kind = error === undefined ? 'call' : 'failed'
+    return this.runtime.timeline.add(kind, call.caller, `${call.callee} ${text}`, facts)
   }
 
   closeAll(): void {
@@ -142,7 +152,9 @@ export class SimulatedPorts {
     const missing = failure === 'scheme-mismatch' ? 'https' : 'a client certificate'
     const text = `${local.host} requires ${missing}`
     peer?.contacts?.answers.set('misdirected', text)
-    this.runtime.timeline.add('failed', remote.host, text)
+    this.runtime.timeline.add('failed', remote.host, text, {
+      call: toConnectionFacts(text, failure),
+    })
     this.close(connection)
     return false
   }
@@ -185,12 +197,14 @@ export class SimulatedPorts {
     this.requestCount += 1
     // A walkthrough reads the sender from this ID; see `findCaller`.
     const id = `${remote.host}-${this.requestCount}`
+    const summary = describeRequest(call, body)
     const request = {
       id,
+      summary,
       connection,
       upstream,
       call,
-      sent: this.runtime.timeline.calls.receive(connection.socket, path, describeCall(call, body)),
+      sent: this.runtime.timeline.calls.receive(connection.socket, path, summary),
       unsent: [],
       events: [],
       status: 0,
@@ -218,8 +232,7 @@ export class SimulatedPorts {
     }
     this.runtime.scheduler.apply({ kind: 'send', id, body })
     if (typeof body !== 'object' || body === null || !('messages' in body)) return
-    for (const text of describeWatchRequests(call, body))
-      this.runtime.timeline.add('call', call.caller, text)
+    for (const text of describeWatchRequests(call, body)) this.addRow(call, text, {})
   }
 
   /** Removes a request from the open ones. Returns false if it had already ended. */
@@ -231,11 +244,12 @@ export class SimulatedPorts {
 
   private cancel(request: OpenRequest): void {
     if (!this.end(request)) return
-    const { id, call, sent, status, upstream } = request
+    const { id, call, sent, status, summary } = request
     this.runtime.scheduler.apply({ kind: 'disconnect', id })
     if (status !== 0 || this.runtime.scheduler.failure !== undefined) return
-    const text = `${describeCall(call, upstream.request.body)}: abandoned without a response`
-    const row = this.runtime.timeline.add('failed', call.caller, text)
+    const row = this.addRow(call, `${summary}: abandoned without a response`, {
+      error: 'abandoned',
+    })
     if (sent !== undefined) sent.placeholder = row
   }
 
@@ -282,7 +296,7 @@ export class SimulatedPorts {
    */
   private record(request: OpenRequest, event: TraceEvent): 'lost' | SimTime {
     const { network, timeline } = this.runtime
-    const { call, sent, upstream } = request
+    const { call, sent, summary } = request
     const answers = request.connection.socket.peer?.contacts?.answers
     if (event.kind === 'client.head') {
       request.status = event.status
@@ -292,19 +306,19 @@ export class SimulatedPorts {
     }
     if (event.kind !== 'client.chunk') return 0
     const faultEffect = network.calls.respond(call)
-    const { text, isFailure } = describeResponse(call, request.status, event)
-    const row = `${describeCall(call, upstream.request.body)}: ${text}`
+    const { text, ...facts } = describeResponse(call, request.status, event)
+    const row = `${summary}: ${text}`
     if (answers?.has('success') === false)
-      answers.set(classifyAnswer(call, request.status, event), row)
+      answers.set(classifyAnswer(call, request.status, event), `${call.callee} ${row}`)
     if (faultEffect === 'lost') {
-      timeline.add('failed', call.caller, `${row} (the response is lost)`)
+      this.addRow(call, `${row} (the response is lost)`, { ...facts, error: 'lost' })
       // The client gets a reset at once, so this row says everything about the call.
       timeline.calls.answer(sent)
     } else {
       // `SlowCalls` shows the delay of any call but a stream.
       const isDelayed = faultEffect > 0 && sent === undefined
       const delay = isDelayed ? ` (the response is delayed by ${formatDuration(faultEffect)})` : ''
-      const added = timeline.add(isFailure ? 'failed' : 'call', call.caller, row + delay)
+      const added = this.addRow(call, row + delay, facts)
       sent?.responses.push(added)
     }
     return faultEffect

@@ -36,7 +36,13 @@ export function shimHttp2(): void {
       // A stream may be idle for any time before its first message, so its wait means nothing.
       if (client !== undefined && !isStreamingRpc(path)) {
         const { calls } = process.runtime.timeline
-        const sent = calls.send({ host: process.host, client, path, summary: describePath(path) })
+        const sent = calls.send({
+          host: process.host,
+          client,
+          method: 'POST',
+          path,
+          summary: describePath(path),
+        })
         stream.once('response', () => calls.answer(sent))
       }
       return stream

@@ -1,6 +1,7 @@
 import { isIPv6, Socket } from 'node:net'
 import { seconds } from '../../../base/time.ts'
 import type { Call } from '../network/calls.ts'
+import { toCallFacts, toConnectionFacts } from '../network/describe-call.ts'
 import type { TcpAddress, TcpError, TcpSocket, TlsHello } from '../network/tcp.ts'
 import type { AppProcess, Handle } from '../runtime/process.ts'
 import type { SentCall } from '../slow-calls.ts'
@@ -197,7 +198,7 @@ export class SocketBackend implements Handle {
     if (method !== '') {
       const { host, runtime } = this.process
       const summary = `${method} ${path}`
-      this.sent = runtime.timeline.calls.send({ host, client: this, path, summary })
+      this.sent = runtime.timeline.calls.send({ host, client: this, method, path, summary })
     }
     this.whenConnected(done, (tcp) => {
       const { network, scheduler } = this.process.runtime
@@ -243,8 +244,10 @@ export class SocketBackend implements Handle {
         isStream: false,
       })
       if (method !== '') {
-        const row = timeline.add('call', caller, `${callee} ${method} ${path}`)
-        const sent = timeline.calls.receive(tcp, path, row.text)
+        const summary = `${method} ${path}`
+        const call = toCallFacts(this.call, summary)
+        const row = timeline.add('call', caller, `${callee} ${summary}`, { call })
+        const sent = timeline.calls.receive(tcp, path, summary)
         if (sent !== undefined) sent.placeholder = row
       }
     }
@@ -257,11 +260,9 @@ export class SocketBackend implements Handle {
       ? createSystemError(code, 'connect', `${address}:${port}`, { address, port })
       : createSystemError(code, 'read', '')
     if (this.tcp?.isServer === false) {
-      process.runtime.timeline.add(
-        'failed',
-        process.host,
-        `connection to ${host}: ${error.message}`,
-      )
+      const text = `connection to ${host}: ${error.message}`
+      const call = toConnectionFacts(code, `${host} ${code}`)
+      process.runtime.timeline.add('failed', process.host, text, { call })
     }
     socket.destroy(error)
   }

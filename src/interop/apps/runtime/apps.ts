@@ -185,7 +185,7 @@ export class Apps {
       onOutput: (line) => app.output.push(line),
     })
     app.process = process
-    const row = runtime.timeline.add('process', host, 'starts')
+    const row = runtime.timeline.add('process', host, 'starts', { state: 'running' })
     // Each call of the test's own clients starts a process on `operator`.
     if (host === 'operator') runtime.timeline.irrelevant.add(row)
     const run = async (): Promise<void> => {
@@ -231,7 +231,9 @@ export class Apps {
     app.process = undefined
     app.returned = undefined
     if (scheduler.failure === undefined && !app.isStopped)
-      timeline.add('process', host, formatExit(exit))
+      timeline.add('process', host, formatExit(exit), {
+        state: exit.kind === 'killed' ? 'killed' : 'exited',
+      })
     const isOwn = exit.kind !== 'killed'
     const isSuccess =
       exit.kind === 'exited' && ((exit.code === 0 && !isCutShort) || allow.includes('exit'))

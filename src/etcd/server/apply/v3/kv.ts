@@ -1,8 +1,10 @@
+import { formatLeaseId } from '../../../../base/text/hex-id.ts'
 import { decodeUtf8 } from '../../../../base/text/utf8.ts'
 import type { System } from '../../../../sim/host/system.ts'
 import { typedMessage } from '../../../api/typed-message.ts'
 import { attachKey } from '../../../lease/lessor.ts'
 import { compactTo } from '../../../mvcc/compaction.ts'
+import { NO_ID } from '../../../mvcc/event.ts'
 import { hashKeys } from '../../../mvcc/key-hash.ts'
 import { isRejected } from '../../../mvcc/response.ts'
 import {
@@ -47,6 +49,7 @@ export function commitWrite(replica: Replica, writing: WriteTxn, system: System)
       operation: change.isDelete ? 'delete' : 'put',
       key: decodeUtf8(change.key),
       revision: backend.keys.revision,
+      ...(change.lease !== NO_ID && { attachedTo: formatLeaseId(change.lease) }),
     })
   }
   grow(backend, size)
