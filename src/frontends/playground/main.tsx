@@ -28,7 +28,7 @@ import type { PlaygroundRun } from './play.ts'
 import { CaptionBar } from './player/captions.tsx'
 import { load, seek, toggleViewpoint, warmUpWorker } from './player/player.ts'
 import { installShortcuts } from './player/shortcuts.ts'
-import { Timeline } from './player/timeline.tsx'
+import { Slider, Timeline } from './player/timeline.tsx'
 import { showInitialView } from './report/failures.ts'
 import { isReportShown, ReportPage } from './report/report.tsx'
 import { MachineMenu } from './stage/machine-menu.tsx'
@@ -83,7 +83,7 @@ function Page() {
       <Stage />
       {machineMenu.value && <MachineMenu {...machineMenu.value} />}
       <CaptionBar />
-      <Timeline />
+      {run.report ? <Slider class="scrubber" /> : <Timeline />}
       <CurrentJournalLine />
       <Dock />
       <Dialogs />

@@ -3,6 +3,7 @@
 // The starts and ends of faults divide a run into periods. A bug shows in what an application does just
 // before and just after such a boundary, however long ago that was. The report therefore keeps the calls
 // that are nearest to a boundary or to the failure, counted in calls of their host and not in time.
+// A failed write is a boundary for its own host, because the calls after it include its retry.
 
 import type { ApplicationLogRow } from '../../analysis/render/walk/application-rows.ts'
 import { partitionPoint } from '../../base/sorted.ts'
@@ -64,21 +65,26 @@ export function selectCalls<R extends { readonly actor: string; readonly call?: 
   rows: readonly R[],
   lastOf: (row: R) => SimTime,
 ): readonly R[] {
-  const series = new Map<string, { readonly row: R; readonly call: PlacedCall }[]>()
+  const series = new Map<string, { row: R; call: PlacedCall; toStart: number }[]>()
+  /** For each host, the number of its successful calls since its last failed write. */
+  const sinceFailedWrite = new Map<string, number>()
   for (const row of rows) {
     const { actor, call } = row
     if (call === undefined || call.isMinor) continue
-    const key = `${actor} ${call.period} ${call.error === undefined}`
+    const hasFailed = call.error !== undefined
+    const key = `${actor} ${call.period} ${hasFailed}`
     const own = series.get(key) ?? []
-    own.push({ row, call })
     series.set(key, own)
+    const toWrite = hasFailed ? Infinity : (sinceFailedWrite.get(actor) ?? Infinity)
+    // The start of the run is no boundary.
+    own.push({ row, call, toStart: Math.min(call.period === 0 ? Infinity : own.length, toWrite) })
+    if (!hasFailed) sinceFailedWrite.set(actor, toWrite + 1)
+    else if (call.effect === 'write') sinceFailedWrite.set(actor, 0)
   }
   const ranked = [...series.values()]
     .flatMap((own) =>
       own
-        // The start of the run is no boundary.
-        .map((one, position) => ({ ...one, toStart: one.call.period === 0 ? Infinity : position }))
-        .reverse()
+        .toReversed()
         .sort((a, b) => lastOf(b.row) - lastOf(a.row))
         .map((one, toEnd) => ({ ...one, distance: Math.min(one.toStart, toEnd) })),
     )

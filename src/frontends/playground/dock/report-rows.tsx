@@ -36,7 +36,7 @@ export function ReportRows({ report }: { report: PageReport }) {
     <ol class="report-rows" ref={list} aria-label="Report" data-testid="report-rows">
       {rows.map((row, position) => (
         <li key={position} aria-current={position === current ? 'step' : undefined}>
-          <button type="button" onClick={() => seek(stops[position]?.last ?? 0)}>
+          <button type="button" class="row" onClick={() => seek(stops[position]?.last ?? 0)}>
             <time>{formatTimestamp(row.at)}</time>
             {lanes.map(({ host }, lane) => (
               <LaneCell
@@ -59,7 +59,7 @@ export const StaticRows = ({ rows }: { rows: readonly ReportRow[] }) => (
   <ol class="report-rows">
     {rows.map((row, position) => (
       <li key={position}>
-        <span>
+        <span class="row">
           <time>{formatTimestamp(row.at)}</time>
           <RowText row={row} />
         </span>
@@ -146,7 +146,7 @@ export function LaneNames({ lanes }: { lanes: readonly AppLane[] }) {
   return (
     <div class="lane-names">
       {lanes.map(({ host }, position) => (
-        <p key={host}>
+        <p key={host} class="lane-line">
           {lanes.slice(0, position).map((earlier) => (
             <span key={earlier.host} class="lane" />
           ))}

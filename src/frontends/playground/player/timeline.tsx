@@ -58,7 +58,6 @@ export function Timeline() {
   const marked = numbered.filter(
     ({ first, last }) => last <= knownUntil.value && !isUnknownYet(first),
   )
-  const { t } = currentFrame.value
   const pick = ({ clientX, currentTarget, buttons }: PointerEvent): void => {
     if (buttons !== 1 || !(currentTarget instanceof Element)) return
     const pointerX = clientX - currentTarget.getBoundingClientRect().left
@@ -86,17 +85,26 @@ export function Timeline() {
       </ol>
       <div class="lanes" onPointerDown={pick} onPointerMove={pick}>
         {width > 0 && <Lanes width={width} axis={axis} />}
-        <input
-          type="range"
-          aria-label="Playback position"
-          min="0"
-          max={knownUntil.value}
-          value={cursor.value}
-          aria-valuetext={`${formatTimestamp(t)} seconds, step ${stops[stepIndex.value]?.step ?? 0}`}
-          onInput={({ currentTarget }) => seek(Number(currentTarget.value))}
-        />
+        <Slider />
       </div>
     </div>
+  )
+}
+
+/** Seeks to any frame. Within the timeline it is invisible, and serves the keyboard. */
+export function Slider({ class: className }: { class?: string }) {
+  const step = playback.value.stops[stepIndex.value]?.step ?? 0
+  return (
+    <input
+      type="range"
+      class={className}
+      aria-label="Playback position"
+      min="0"
+      max={knownUntil.value}
+      value={cursor.value}
+      aria-valuetext={`${formatTimestamp(currentFrame.value.t)} seconds, step ${step}`}
+      onInput={({ currentTarget }) => seek(Number(currentTarget.value))}
+    />
   )
 }
 
