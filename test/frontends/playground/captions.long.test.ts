@@ -1,24 +1,15 @@
 import { describe, expect, test } from 'vitest'
 import { listLeaseLabels } from '../../../src/analysis/render/lease-owners.ts'
-import { mergeKeyEvents } from '../../../src/analysis/render/playback/captions.ts'
-import { frameIndexOfPoint } from '../../../src/analysis/render/playback/frames.ts'
-import { findKeyEvents } from '../../../src/analysis/render/playback/key-events.ts'
 import { buildScenario } from '../../../src/frontends/playground/build-scenario.ts'
-import type { TraceRecord } from '../../../src/world/trace-record.ts'
 import { checkCaptions } from '../../laws/captions.ts'
 import { etcdsim, writeTempFile } from '../cli/run-cli.ts'
-import { FAILING_SCENARIO, LIBRARY, playValid, specOf } from './library.ts'
+import { LIBRARY, playValid, specOf } from './library.ts'
 
 const toSpec = (steps: string, more = '') => ({
   edits: { scenario: `cluster: 3\nsteps: [${steps}]\nduration: 22s\n${more}` },
 })
 const captionsOf = (...args: Parameters<typeof toSpec>) =>
   playValid(toSpec(...args)).playback.stops.map(({ text }) => text)
-
-/** Returns the step by which a test records a call of an application. */
-const call = (at: number, name: string, path: string, message: object, isOpen = false) =>
-  `{ at: ${at}s, as: ${name}, raw-request: { to: 10.10.10.1:2379, from: m1, method: POST, grpc: true,
-    open: ${isOpen}, headers: [[":scheme", http]], path: /${path}, body: '${JSON.stringify([message])}' } }`
 
 const BUSY = `{ at: 8s, workload: { for: 8s, clients: 1, mix: { kv: 1, lease: 1 } } },
   { at: 10s, crash: m1 }, { at: 14s, isolate: m3, duration: 3s }`
@@ -35,30 +26,9 @@ describe('faults', () => {
   })
 
   test('have a caption on a machine that has had power from the start', () => {
-    const steps = '{ at: 8s, crash: alice }'
+    const steps = '{ at: 8s, crash: alice, allow-failure: true }'
 
     expect(captionsOf(steps, 'hosts: [alice]')).toContain('alice loses power.')
-  })
-
-  test('say which call of an application they interrupt', () => {
-    const event = { kind: 'app.responded', to: 'm1', method: '', path: '', type: 'unary' } as const
-    const actions = [
-      { kind: 'app-call', from: 'worker', event },
-      { kind: 'half-open', host: 'worker' },
-    ] as const
-    const events = actions.map(
-      (action, t): TraceRecord => ({
-        seq: t + 1,
-        t,
-        machine: null,
-        cause: 0,
-        event: { kind: 'action.applied', action },
-      }),
-    )
-
-    expect(mergeKeyEvents(findKeyEvents(events, new Set())).map(({ text }) => text)).toEqual([
-      'A response of m1 has not yet reached the application on worker. The connections of worker become half-open.',
-    ])
   })
 
   test('do not end while another one prolongs them', () => {
@@ -88,39 +58,11 @@ test.each([
     'etcd on m3 exits (tocommit',
   ],
 ])('the captions of %s say "%s"', (steps, words) => {
-  expect(captionsOf(steps, 'hosts: [alice]').join(' ')).toContain(words)
+  expect(captionsOf(steps, 'hosts: [alice]\nallow-etcd-failure: true').join(' ')).toContain(words)
 })
 
 test('a shutdown has no caption for the second in which only Raft has stopped', () => {
   expect(captionsOf('{ at: 10s, stop: m3 }').join(' ')).not.toContain('Raft has stopped')
-})
-
-describe('an application', () => {
-  test('has a caption where its watch begins', () => {
-    const steps = call(
-      8,
-      'cache-1',
-      'etcdserverpb.Watch/Watch',
-      { createRequest: { key: '/a' } },
-      true,
-    )
-
-    expect(captionsOf(steps)).toContain('Through m1, a client watches /a from now on (cache-1).')
-  })
-
-  test.each([
-    [1, 'unknown', 'writes /a: b, but the response is lost (shop-1).'],
-    [500, 'succeeded', 'writes /a: b (shop-1).'],
-  ])('that disconnects %i µs after a response has the state %s', (delayUs, kind, words) => {
-    const put = call(8, 'shop-1', 'etcdserverpb.KV/Put', { key: '/a', value: 'b' })
-    const { stops, frames } = playValid(toSpec(put)).playback
-    const { t = 0 } = frames[stops.at(-1)?.last ?? 0] ?? {}
-    const cut = `{ at: ${(t + delayUs) / 1e6}s, disconnect: shop-1, allow-failure: true }`
-    const { playback } = playValid(toSpec(`${put}, ${cut}`))
-
-    expect(playback.stops.map(({ text }) => text).join(' ')).toContain(words)
-    expect(playback.raft?.operations[0]?.states.at(-1)?.kind).toBe(kind)
-  })
 })
 
 describe('a workload', () => {
@@ -129,29 +71,11 @@ describe('a workload', () => {
       '1 client sends random requests for 8s.',
     ])
   })
-
-  test('has a caption for the request that a failure names', () => {
-    const texts = captionsOf('{ at: 8s, workload: { for: 2s } }', 'bugs: [read-without-index]')
-    const failure = texts.findIndex((text) => text.includes('raft-quorum was violated'))
-
-    expect(texts.slice(0, failure + 1).join(' ')).toMatch(
-      /random requests for 2s\. A client reads \S+, and waits\. Invariant raft-quorum/,
-    )
-  })
-})
-
-test('a failure has a caption that rests at its frame', () => {
-  const { playback, result } = playValid({ edits: { scenario: FAILING_SCENARIO } })
-  const [frame] = result.failures.map((failure) => frameIndexOfPoint(playback.frames, failure))
-
-  expect(playback.stops.filter(({ last }) => last === frame).map(({ text }) => text)).toEqual([
-    expect.stringMatching(/The assertion on line 7 fails\. \w*.+/),
-  ])
 })
 
 describe('locks', () => {
   const LOCKS = `{ at: 8s, etcdctl: { run: lock report, from: alice } },
-    { at: 9s, etcdctl: { run: lock report, from: bob } },
+    { at: 9s, etcdctl: { run: lock report, from: bob }, allow-failure: true },
     { at: 10s, etcdctl: { run: lease grant 60, from: bob } },
     { at: 11s, put: { key: /job, value: x, ttl: 60, from: alice } }`
 
@@ -166,23 +90,6 @@ describe('locks', () => {
       ['/job of alice', '/job'],
     ])
     expect(raft?.operations.map(({ sender }) => sender)).toEqual(['alice', 'bob', 'bob', 'alice'])
-  })
-
-  test('of applications have captions with the names of their requests', () => {
-    const grant = 'etcdserverpb.Lease/LeaseGrant'
-    const steps = [
-      call(8, 'bob-1', grant, { id: '1', ttl: 3 }),
-      call(8, 'alice-2', grant, { id: '2', ttl: 60 }),
-      call(8.01, 'bob-3', 'v3lockpb.Lock/Lock', { name: 'job', lease: '1' }),
-      call(9, 'alice-4', 'v3lockpb.Lock/Lock', { name: 'job', lease: '2' }),
-      call(15, 'bob-5', 'etcdserverpb.Lease/LeaseKeepAlive', { id: '1' }),
-    ]
-    const { stops, raft } = playValid(toSpec(steps.join(', '))).playback
-
-    expect(stops.map(({ text }) => text).join(' ')).toMatch(
-      /granted as "job\/1" \(bob-3\).*"job\/1" expires.*granted as "job\/2" \(alice-4\).*lease not found \(bob-5\)/,
-    )
-    expect(raft?.operations.at(-1)?.states.at(-1)?.kind).toBe('failed')
   })
 
   test('are said to wait only if they do', () => {

@@ -30,5 +30,5 @@ duration: 4s`)
 test("the row of an application's call names the target of a comparison", () => {
   const call = { callee: 'm1', method: 'POST', path: '/etcdserverpb.KV/Txn' } as Call
 
-  expect(describeRequest(call, { kind: 'grpc', messages: [TXN] })).toContain('target: "MOD"')
+  expect(describeRequest(call, { kind: 'grpc', messages: [TXN] })).toContain('if mod("a") > 0')
 })

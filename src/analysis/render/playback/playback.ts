@@ -136,14 +136,13 @@ export function createPlayback(source: PlaybackSource): Playback {
   const narrationEndSeq = narration.steps.length > 0 ? changedSeq : null
   const boundaries = new Set([
     ...frameStarts,
-    ...(rows ?? []).flatMap(({ seq }) => seq ?? []),
     ...(narrationEndSeq === null ? [] : [narrationEndSeq]),
     ...captions.flatMap(({ seq, endSeq }) => [seq, endSeq ?? seq]),
     ...[...captions.flatMap(({ clauses }) => clauses), ...violations].map(({ seq }) => seq),
   ])
   const traced = buildFrames(all, machines, history, boundaries, [
     ...(source.checkTimes ?? []),
-    ...(rows ?? []).flatMap(({ at, seq }) => (seq === null ? at : [])),
+    ...(rows ?? []).map(({ at }) => at),
     ...pauses,
   ])
   const hasMember = Object.keys(source.raft?.members ?? {}).length > 0

@@ -5,7 +5,7 @@ import type { TraceRecord } from '../../../world/trace-record.ts'
 import { classifyExchange } from '../format-http.ts'
 import { hasPart } from '../picture-parts.ts'
 import { type Caption, PLAIN_CAPTION } from './captions.ts'
-import { type Frame, frameIndexOf, frameIndexOfPoint, type RunPoint } from './frames.ts'
+import { type Frame, frameIndexAt, frameIndexOf, type RunPoint } from './frames.ts'
 
 /**
  * The `cluster` view shows the machines and the discovery registry. The `raft` view shows the
@@ -93,8 +93,9 @@ export interface PlaybackRow extends RunPoint {
 }
 
 /**
- * Returns one step for each row, and the frames. Rows that share a frame each get a copy of it. The
- * frames after the last row remain, so that the rest of the run can be played.
+ * Returns one step for each row, and the frames. A row rests after all events of its microsecond, so
+ * that the picture shows its effects. Rows that share a frame each get a copy of it. The frames
+ * after the last row remain, so that the rest of the run can be played.
  */
 export function createRowSteps(
   rows: readonly PlaybackRow[],
@@ -104,7 +105,7 @@ export function createRowSteps(
   const ranges: (readonly Frame[])[] = []
   let [next, first] = [0, 0]
   const stops = rows.map((row, position): PlaybackStep => {
-    const end = Math.max(next, frameIndexOfPoint(all, row) + 1, 1)
+    const end = Math.max(next, frameIndexAt(all, row.at) + 1, 1)
     const range = all.slice(Math.min(next, end - 1), end)
     const step = { step: position + 1, first, last: first + range.length - 1, view }
     ranges.push(range)

@@ -1,0 +1,174 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Etcd3 } from 'etcd3'
+import { describe, expect, test } from 'vitest'
+import { NEVER } from '../../../src/base/time.ts'
+import { layOutLanes } from '../../../src/frontends/playground/report/lane-layout.ts'
+import type { World } from '../../../src/frontends/testing/testing.ts'
+import { findFalseStatements } from '../../laws/pictures.ts'
+import { playFailedTest } from './failed-test.ts'
+import { FAILING_SCENARIO, playValid, specOf } from './library.ts'
+
+describe('a failed scenario', () => {
+  const spec = { edits: { scenario: FAILING_SCENARIO } }
+
+  test('stops at each row of its report and at its failure, with a true picture', () => {
+    const run = playValid(spec)
+    const { stops, frames } = run.playback
+    const rows = run.report?.rows ?? []
+
+    expect(stops.map(({ last }) => frames[last]?.t)).toEqual(rows.map(({ at }) => at))
+    expect(new Set(stops.map(({ last }) => last)).size).toBe(rows.length)
+    expect(rows.filter(({ kind }) => kind !== 'event')).toMatchObject([
+      { kind: 'fault', text: expect.stringContaining('power loss') },
+      { kind: 'failure', text: 'The assertion on line 7 fails', at: 39_000_000 },
+    ])
+    expect(findFalseStatements(specOf(spec), run)).toEqual([])
+  })
+
+  test('keeps the frames after its failure, and its narration', () => {
+    const { report, playback } = playValid({
+      edits: {
+        scenario: `cluster: 3
+steps: [{ at: 8s, crash: m1, duration: 4s }]
+expect: [{ at: 9s, healthy: true }]
+narration: [{ step: 1, when: { kind: machine.crashed }, text: m1 is gone. }]
+duration: 20s`,
+      },
+    })
+
+    expect(report?.rows.at(-1)?.kind).toBe('failure')
+    expect(playback.frames.at(-1)?.actors.m1?.phase).toBe('follower')
+    expect(report?.narration.map(({ text }) => text)).toEqual(['m1 is gone.'])
+  })
+})
+
+test.each([
+  ['a scenario that passes', { edits: { scenario: 'cluster: 1\nduration: 5s' } }],
+  ['a lesson that violates an invariant', { scenarioName: 'split-brain' }],
+])('%s has no report in place of its captions', (_, spec) => {
+  expect(playValid(spec).report).toBeNull()
+})
+
+describe('a failed test of an application', () => {
+  const connect = (world: World) => new Etcd3({ hosts: world.endpoints })
+  const listShown = ({ report }: Awaited<ReturnType<typeof playFailedTest>>) =>
+    report.rows.map(({ actor, text }) => `${actor} ${text}`).join('\n')
+
+  test('shows both writes around an early pause, however many calls follow', async () => {
+    const failed = await playFailedTest('report-lock', ['alice', 'bob'], async (world) => {
+      await world.apply({
+        at: `${world.simulation.now + 300_000}us`,
+        pause: { machine: 'alice', program: 'app' },
+        duration: '4s',
+      })
+      const main = async (host: string) => {
+        const etcd = connect(world)
+        if (host === 'bob') await sleep(100)
+        for (let attempt = 0; attempt < 30; attempt += 1) {
+          const issue = async () => {
+            const next = Number(await etcd.get('invoice').string()) + 1
+            await sleep(500)
+            await etcd.put('invoice').value(String(next))
+          }
+          await etcd.lock('lock').ttl(2).do(issue).catch(String)
+          await sleep(900)
+        }
+        etcd.close()
+      }
+      await world.runApp(main, { on: ['alice', 'bob'], duration: '5m' })
+    })
+    const { message, report, run } = failed
+    const shown = listShown(failed)
+
+    expect(shown).toMatch(/fault pause app on alice.*expires, with the key lock/s)
+    for (const host of ['alice', 'bob'])
+      expect(shown).toMatch(new RegExp(`${host} calls m\\d KV/Put {key: "invoice", value: "1"}`))
+    expect(shown).not.toMatch(/calls \S+ Lease\//)
+    for (const { text } of report.rows.slice(0, -1)) expect(message).toContain(text)
+    expect(report.lanes[0]?.impairments.map(({ label }) => label)).toEqual(['paused', 'exited'])
+    expect(run.machines.map(({ name }) => name)).toEqual(['m1', 'm2', 'm3'])
+  })
+
+  test('shows a write without a response and its retry, in the middle of a long period', async () => {
+    const failed = await playFailedTest('report-retry', ['shop'], async (world) => {
+      await world.apply({ 'drop-response': { from: 'shop', path: '/etcdserverpb.KV/Txn' } })
+      const main = async () => {
+        const etcd = connect(world)
+        for (let value = 0; value < 60; value += 1) {
+          await etcd.put('other').value(value)
+          if (value !== 30) continue
+          await etcd.if('balance', 'Mod', '==', 0).then(etcd.put('balance').value('30')).commit()
+        }
+        etcd.close()
+      }
+      await world.runApp(main, { on: 'shop' })
+    })
+
+    expect(listShown(failed)).toMatch(
+      /FAILED m\d KV\/Txn if mod\("balance"\) = 0 then put "balance" = "30": .*lost.*\{succeeded: false\}/s,
+    )
+  })
+
+  test('folds equal calls within a period, and hides an error that preceded the fault', async () => {
+    const failed = await playFailedTest('report-routine', ['shop'], async (world) => {
+      await world.apply({
+        at: `${world.simulation.now + 1_000_000}us`,
+        pause: { machine: 'shop', program: 'app' },
+        duration: '1s',
+      })
+      const main = async () => {
+        const etcd = connect(world)
+        for (let id = 1; id <= 10; id += 1) {
+          await etcd.get('a')
+          await etcd.leaseClient.leaseRevoke({ ID: id }).catch(String)
+          await sleep(300)
+        }
+        etcd.close()
+      }
+      await world.runApp(main, { on: 'shop' })
+    })
+    const shown = listShown(failed)
+
+    expect(shown.match(/KV\/Range.* times/g)).toHaveLength(2)
+    expect(shown).toMatch(/lease not found.*fault pause/s)
+    expect(shown).not.toMatch(/fault pause.*lease not found/s)
+  })
+
+  test('decodes the keys and values of the JSON gateway', async () => {
+    const failed = await playFailedTest('report-gateway', ['shop'], async (world) => {
+      const put = { key: btoa('a'), value: btoa('x'.repeat(500)) }
+      const body = JSON.stringify({
+        compare: [{ key: btoa('k'.repeat(500)), target: 'VALUE', value: btoa('old') }],
+        success: [{ request_put: put }],
+        failure: [{ request_delete_range: { key: btoa('b') } }],
+      })
+      const main = async () => {
+        await (await fetch(`${world.endpoints[0]}/v3/kv/txn`, { method: 'POST', body })).text()
+      }
+      await world.runApp(main, { on: 'shop' })
+    })
+
+    expect(listShown(failed)).toMatch(
+      /if value\("k+…"\) = "old" then put "a" = "x+…" else delete "b": 200 \{succeeded: false/,
+    )
+  })
+})
+
+test('a release between two rows leaves a gap in the bar, in which another host holds', () => {
+  const bar = (from: number, until: number) => ({ label: 'lock', from, until })
+  const lanes = [
+    { host: 'alice', held: [bar(0, 10), bar(11, NEVER)], impairments: [] },
+    { host: 'bob', held: [bar(10, 11)], impairments: [] },
+  ]
+  const [first, second] = layOutLanes(lanes, [0, 1_000_000])
+
+  expect(first?.slots).toBe(3)
+  expect(first?.lanes.map(({ held }) => held.map(({ from, until }) => [from, until]))).toEqual([
+    [
+      [0, 1],
+      [2, 3],
+    ],
+    [[1, 2]],
+  ])
+  expect(second?.labels).toEqual([{ host: 'alice', bar: bar(11, NEVER), isHeld: true }])
+})
