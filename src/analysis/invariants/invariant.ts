@@ -61,7 +61,9 @@ export interface Violation {
   readonly isOfProperty?: boolean
   /** True if a state has outlasted its tolerance and is still wrong. The violation is replaced as time passes. */
   readonly isOngoing?: boolean
-  /** Virtual time of the event that revealed the violation, in microseconds. */
+  /** @internal When a state that had outlasted its tolerance became right again. */
+  readonly overrunEndedAt?: SimTime
+  /** Virtual time of the event that revealed the violation, or at which a tolerance ran out, in microseconds. */
   readonly at: SimTime
   /**
    * Sequence number of the event that revealed the violation. For a transient event, that of the

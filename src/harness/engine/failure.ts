@@ -51,7 +51,7 @@ export interface RunFailure {
   readonly hint?: string
   /** The known upstream bug that explains the failure, if one does. */
   readonly knownBug?: KnownBug
-  /** Virtual time of the failure, in microseconds. */
+  /** Virtual time of the failure, in microseconds. With a `tolerance`, the time at which that ran out. */
   readonly at: SimTime
   /** Null if the failure has no line in a scenario file. */
   readonly location: SourceLocation | null
@@ -95,6 +95,8 @@ export interface FailureFacts extends Omit<RunFailure, 'signature'> {
   readonly causes?: readonly number[]
   /** See `Violation.isOfProperty`. */
   readonly isOfProperty?: boolean
+  /** See `Violation.overrunEndedAt`. */
+  readonly overrunEndedAt?: SimTime
   /** True for the failure of an `eventually` property. */
   readonly isEventual?: boolean
   /** True for the failure of an `audit` or `workload` step whose audit has not finished. */
@@ -106,6 +108,9 @@ export interface FailureFacts extends Omit<RunFailure, 'signature'> {
 /** Returns true for the failure of a built-in invariant, or of a property of the user's. */
 export const isViolation = ({ kind }: Pick<RunFailure, 'kind'>): boolean =>
   kind === 'invariant' || kind === 'property'
+
+/** Returns the end of the interval that a failure is about. Only one with a tolerance has a length. */
+export const failedUntil = ({ at, overrunEndedAt }: FailureFacts): SimTime => overrunEndedAt ?? at
 
 export const signatureOf = ({ kind, name, signature }: FailureFacts): string =>
   signature ?? `${kind} ${name}`
@@ -126,7 +131,16 @@ export const toRunFailures = (
   view: RunView,
 ): readonly RunFailure[] =>
   failures.map(
-    ({ data, causes, expectation, isOfProperty, isEventual, isUnfinishedAudit, ...facts }) => {
+    ({
+      data,
+      causes,
+      expectation,
+      isOfProperty,
+      isEventual,
+      isUnfinishedAudit,
+      overrunEndedAt,
+      ...facts
+    }) => {
       const nearest = expectation && describeNearest(expectation, view)
       return { ...facts, signature: signatureOf(facts), ...(nearest && { nearest }) }
     },
@@ -137,7 +151,16 @@ export const toRunFailures = (
  * @param endedAt The end of the run, which is used if the expectation was still pending.
  */
 export function describeExpectationFailure(
-  { expectation, actual, expected, received, observed, at, data }: ExpectationResult,
+  {
+    expectation,
+    actual,
+    expected,
+    received,
+    observed,
+    at,
+    data,
+    overrunEndedAt,
+  }: ExpectationResult,
   endedAt: SimTime,
 ): FailureFacts {
   const { text, location, assertions } = expectation
@@ -149,6 +172,7 @@ export function describeExpectationFailure(
     expected,
     received,
     at: at ?? endedAt,
+    ...(overrunEndedAt !== undefined && { overrunEndedAt }),
     location,
     data,
     expectation,
@@ -156,13 +180,14 @@ export function describeExpectationFailure(
 }
 
 export function describeViolation(violation: Violation): FailureFacts {
-  const { invariant, message, at, causes, data, knownBug, isOfProperty } = violation
+  const { invariant, message, at, causes, data, knownBug, isOfProperty, overrunEndedAt } = violation
   return {
     kind: INVARIANT_NAMES.includes(invariant) ? 'invariant' : 'property',
     name: invariant,
     message: isOfProperty ? message : `Invariant ${invariant} was violated: ${message}`,
     ...(isOfProperty && { isOfProperty }),
     at,
+    ...(overrunEndedAt !== undefined && { overrunEndedAt }),
     location: null,
     data,
     causes,

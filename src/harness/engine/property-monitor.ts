@@ -201,7 +201,7 @@ export class PropertyMonitor implements WorldSink {
     checks.reportProperty({
       ...violation,
       message: endSentence(message),
-      ...(overrun.isOngoing ? { isOngoing: true } : { at: now }),
+      ...(overrun.isOngoing ? { isOngoing: true } : { overrunEndedAt: now }),
     })
   }
 

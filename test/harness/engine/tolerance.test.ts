@@ -35,6 +35,13 @@ describe.each(Object.entries(FORMS))('the tolerance of %s', (_, claim) => {
     )
   })
 
+  test('fails at the time at which it runs out', () => {
+    const run = runScenario(build('1s', { steps }))
+
+    expect(run.failures.map(({ at }) => at)).toEqual([8_000_001])
+    expect(run.report()).toMatchObject({ at: 8_000_001, isHealthy: false })
+  })
+
   test('runs out although no event happens', () => {
     const input = { steps: [{ at: '5s', crash: 'm1' }], duration: '2h5s' }
 

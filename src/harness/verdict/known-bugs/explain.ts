@@ -10,7 +10,12 @@ import { clusterStatus } from '../../../sim/host/cluster-status.ts'
 import type { ListedMember, MemberRole } from '../../../sim/host/member-view.ts'
 import { isDisturbedForever } from '../../../world/actions/active-faults.ts'
 import { formMajority, holdMajority, raftVoters, type Voters } from '../../../world/voters.ts'
-import { describeViolation, endSentence, type FailureFacts } from '../../engine/failure.ts'
+import {
+  describeViolation,
+  endSentence,
+  type FailureFacts,
+  failedUntil,
+} from '../../engine/failure.ts'
 import { listActiveMembers, type RunView, recordsOf } from '../../engine/run-view.ts'
 import type { Assertion } from '../../scenario/scenario.ts'
 import { toCause } from '../exemption.ts'
@@ -46,7 +51,8 @@ export const isRecoveryAssertion = (
 
 /** Returns the failure, with `knownBug` if a known upstream bug explains it. */
 export function explainFailure(run: RunView, failure: FailureFacts): FailureFacts {
-  const knownBug = failure.knownBug ?? findBug(run, failure)
+  // A failure with a tolerance is about its whole interval, so the rules look at all events up to its end.
+  const knownBug = failure.knownBug ?? findBug(run, { ...failure, at: failedUntil(failure) })
   return knownBug === undefined ? failure : { ...failure, knownBug }
 }
 
