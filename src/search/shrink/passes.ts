@@ -241,14 +241,16 @@ const reduceRepeats: Pass = function* ({ steps = [] }) {
   }
 }
 
-/** Rounds the times that have a fraction of a second. */
+/** Rounds the times that have a fraction of a second. A length is never rounded to zero. */
 const roundTimes: Pass = function* ({ steps = [] }) {
   for (const [index, step] of steps.entries()) {
     for (const path of [['at'], ['duration'], ['workload', 'for']]) {
       const time = toMicros(valueAt(step, path))
-      for (const unit of [seconds(1), ms(100), ms(1)])
-        if (time % unit !== 0)
-          yield [setTime(['steps', index, ...path], unit * Math.round(time / unit))]
+      for (const unit of [seconds(1), ms(100), ms(1)]) {
+        const rounded = unit * Math.round(time / unit)
+        if (rounded !== time && (rounded > 0 || path[0] === 'at'))
+          yield [setTime(['steps', index, ...path], rounded)]
+      }
     }
   }
 }

@@ -4,15 +4,19 @@ import { SimError, throwIssue } from '../../base/errors.ts'
 import { InterruptedError } from '../../base/interruption.ts'
 import { partitionPoint } from '../../base/sorted.ts'
 import { formatCount } from '../../base/text/format-count.ts'
+import type { SimTime } from '../../base/time.ts'
 import {
   type FailureFacts,
+  failedUntil,
   formatCheckName,
   isViolation,
   signatureOf,
 } from '../../harness/engine/failure.ts'
 import { Simulation } from '../../harness/engine/simulation.ts'
 import { findLastChange } from '../../harness/report/subject.ts'
+import type { Expectation, Scenario } from '../../harness/scenario/scenario.ts'
 import type { SerializedScenario } from '../../harness/scenario/serialize/serialize.ts'
+import { isStateAssertion } from '../../harness/scenario/timing.ts'
 import type { Baseline } from '../../harness/verdict/baseline.ts'
 import { selectCounted } from '../../harness/verdict/exemption.ts'
 import { decideCase } from '../../harness/verdict/search-verdict.ts'
@@ -68,15 +72,21 @@ const TIDYING_SHARE = 0.2
 /** The share of the time for leaving out the commands of a generated operator, if no single step can go. */
 const TURNS_SHARE = 0.6
 
+/** Runs a scenario with another seed, or lets an expectation wait until a later time. */
+type Retry = { readonly seed: string } | { readonly text: string; readonly until: SimTime }
+
 type Candidate = ScenarioDocument & {
   readonly without?: 'bugs' | 'faults'
+  /** Set for a control run that may meet the failed expectation. */
+  readonly retry?: Retry
   /** The turns of its generated life that it still has. Default: all. */
   readonly turns?: readonly number[]
 }
 
 /**
  * Removes everything that the main failure does not need. If the original fails in that way only
- * with its faults or its injected bugs, so does the result.
+ * with its faults or its injected bugs, so does the result. If it meets a failed expectation with
+ * another seed or a later deadline, so does the result.
  *
  * @param failing With a `baseline`, the case of a search, which may also get another seed.
  * @throws {SimError} SHRINK_NO_FAILURE.
@@ -122,8 +132,10 @@ export async function shrinkScenario(
       try {
         const result = runCandidate(candidate, extensions, baseline, hasModel)
         statements.set(candidate, stateMainFailure(result))
+        if (candidate.retry !== undefined)
+          return result.failures.some(({ name }) => name === main.name) ? [target] : []
         // A prediction says nothing once an earlier one has failed.
-        const leftModelAt = hasModel ? Math.min(...result.failures.map(({ at }) => at)) : Infinity
+        const leftModelAt = hasModel ? Math.min(...result.failures.map(failedUntil)) : Infinity
         const keyed = result.failures
           .map(result.toKeyed)
           .map((one) => (one.at > leftModelAt ? { ...one, isSymptom: true } : one))
@@ -157,6 +169,20 @@ export async function shrinkScenario(
   const canReduce = hasBugs || !hasModel || target.isSymptom === true
   const trimming = target.isSymptom ? [dropPredictions] : TRIMMING_PASSES
   const passes = [...(hasModel ? trimming : []), ...(canReduce ? REDUCING_PASSES : [])]
+  const startedAt = Date.now()
+  // A search's case and an injected bug have a run without the cause, which a user's expectation lacks.
+  const isOwnExpectation =
+    main.expectation !== undefined && !target.isSymptom && !baseline && !hasModel && !hasBugs
+  const retries =
+    isOwnExpectation && maxTimeUs > 0
+      ? await listRetries(first.simulation, main, (retry) =>
+          subject.run({ ...original, retry }, signal ?? new AbortController().signal),
+        )
+      : []
+  const controls = [
+    ...(subject.controls ?? []),
+    ...retries.map((retry) => (candidate: Candidate) => ({ ...candidate, retry })),
+  ]
   // Each stage ends when a share of the whole time is used up.
   const stages = [
     // A regenerated lifecycle has valid predictions, so it needs no run without its faults or bugs.
@@ -166,16 +192,16 @@ export async function shrinkScenario(
       until: canReduce ? TURNS_SHARE / 2 : TURNS_SHARE,
     },
     { passes, ...(canReduce && { reseed }), until: canReduce ? 1 - TIDYING_SHARE : 1 },
-    { passes: canReduce ? TIDYING_PASSES : [], until: 1 },
+    // Rounding a time changes the run, which may then fail without a step that it has needed so far.
+    { passes: canReduce ? [...TIDYING_PASSES, ...REDUCING_PASSES] : [], until: 1 },
   ]
-  const startedAt = Date.now()
   let result: Shrunk<Candidate> = { smallest: original, attempts: 0, isMinimal: true }
   for (const { until, ...stage } of stages.filter((one) => one.passes.length > 0)) {
     const { attempts, isMinimal } = result
     const next = await shrink(
       result.smallest,
       failures,
-      { ...subject, ...stage },
+      { ...subject, controls, ...stage },
       {
         signal,
         maxTimeUs: until * maxTimeUs - 1000 * (Date.now() - startedAt),
@@ -201,6 +227,35 @@ export async function shrinkScenario(
       faults.some(isWorkloadStep) && (smallest.input.steps ?? []).some(isWorkloadStep),
     ...outcome,
   }
+}
+
+/**
+ * Returns the changes with which a failed expectation may hold. An expectation also fails without the
+ * step that should meet it, but then neither more time nor another seed helps.
+ */
+async function listRetries(
+  { scenario, seed: ownSeed }: Simulation,
+  { name }: FailureFacts,
+  run: (retry: Retry) => Promise<readonly KeyedFailure[]>,
+): Promise<readonly Retry[]> {
+  const later = { text: name, until: scenario.endsAt }
+  for (const seed of OTHER_SEEDS.filter((other) => other !== ownSeed))
+    if ((await run({ seed })).length === 0) return [later, { seed }]
+  return [later]
+}
+
+function applyRetry(scenario: Scenario, retry: Retry | undefined): Scenario {
+  if (retry === undefined) return scenario
+  if ('seed' in retry) return { ...scenario, seed: retry.seed }
+  const { text, until } = retry
+  const expect = scenario.expect.map((one): Expectation => {
+    const { timing, assertions } = one
+    if (one.text !== text || (timing.kind !== 'at' && timing.kind !== 'by')) return one
+    // A state that was true only before its time has not come too late.
+    const from = timing.kind === 'at' && assertions.some(isStateAssertion) ? timing.at : timing.from
+    return { ...one, timing: { kind: 'by', until, ...(from !== undefined && { from }) } }
+  })
+  return { ...scenario, expect, endsAt: Math.max(scenario.endsAt, until) }
 }
 
 /** Generates a lifecycle again without some of its commands, so that the model's predictions fit the rest. */
@@ -251,7 +306,7 @@ function runCandidate(
   baseline: Baseline | undefined,
   hasModel: boolean,
 ) {
-  const resolved = resolveDocument(candidate)
+  const resolved = applyRetry(resolveDocument(candidate), candidate.retry)
   const noBugs = candidate.without === 'bugs' && { bugs: [] }
   const steps = resolved.steps.filter(
     ({ actions }) =>
@@ -264,7 +319,9 @@ function runCandidate(
   const end = simulation.runToEnd({ maxEvents: MAX_ATTEMPT_EVENTS })
   const { failures, found, exemptions } = decideCase(simulation, baseline, { end })
   const toKeyed = (facts: FailureFacts): KeyedFailure => {
-    const { received = '', expectation, hint = '', at, knownBug } = facts
+    const { received = '', expectation, hint = '', knownBug } = facts
+    // The passes keep the run up to this time, and with it the whole of an outage.
+    const at = failedUntil(facts)
     const signature = signatureOf(facts).replace(/step-\d+/, '')
     const isSymptom = isViolation(facts) || found.some((one) => one.signature === facts.signature)
     if (hasModel && expectation !== undefined && !isSymptom)
