@@ -111,6 +111,7 @@ event-fields:
   action: The step in its internal form, which may change between releases.
   address: The `host:port` that was dialled.
   args: The arguments of the command.
+  attempts: If the last call of the command has failed, a list of its latest attempt at each endpoint, oldest first. Each has an `address`, and a `failure` if the connection failed.
   body: The body of the request or response, or a part of it. A long one is truncated.
   boot: How often the machine has booted, including this time.
   bootstrapMode: "How etcd starts: `new`, `existing`, `restart` or `proxy`."

@@ -6,7 +6,11 @@ import type { Action } from './actions/action.ts'
 
 type Chunk = Extract<ClientEvent, { readonly kind: 'client.chunk' }>
 
-type Restatement = { readonly conclusion?: unknown; readonly change?: unknown }
+type Restatement = {
+  readonly conclusion?: unknown
+  readonly change?: unknown
+  readonly attempts?: unknown
+}
 
 const isChunk = (event: DomainEvent): event is Chunk => event.kind === 'client.chunk'
 
@@ -24,7 +28,7 @@ function withoutStepName(action: Action): Action {
  * Returns the part of an event that the fingerprint covers. A gRPC response can be megabytes long,
  * so only its preview is covered. The rest of the response is determined by the requests, which are
  * covered in full. The purpose of a request and the `stepName` of an action are only labels.
- * The `conclusion` and `change` of etcdctl restate responses that are covered.
+ * The `conclusion`, `change` and `attempts` of etcdctl restate exchanges that are covered.
  */
 export function fingerprintedPartOf(event: DomainEvent & RequestLabel & Restatement): object {
   if (hasAction(event)) return { ...event, action: withoutStepName(event.action) }
@@ -33,7 +37,7 @@ export function fingerprintedPartOf(event: DomainEvent & RequestLabel & Restatem
     return unlabelled
   }
   if (event.kind === 'etcdctl.exited' || event.kind === 'etcdctl.output') {
-    const { conclusion: _, change: __, ...printed } = event
+    const { conclusion: _, change: __, attempts: ___, ...printed } = event
     return printed
   }
   const isGrpc = isChunk(event) && event.grpc !== undefined

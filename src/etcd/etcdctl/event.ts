@@ -1,4 +1,5 @@
 import type { ProcessId } from '../../sim/host/program.ts'
+import type { ConnectionFailure } from '../../sim/network/http.ts'
 import type { Conclusion } from '../client/conclusion.ts'
 import type { KeyResult } from '../client/key-request.ts'
 
@@ -34,7 +35,17 @@ export type EtcdctlEvent =
       readonly result?: KeyResult
       /** Absent if the command was killed. */
       readonly conclusion?: Conclusion
+      /** If the last call has failed, its latest attempt at each endpoint, oldest first. */
+      readonly attempts?: readonly EndpointAttempt[]
     }
+
+/** An attempt to send a call to one endpoint. */
+export interface EndpointAttempt {
+  /** The `host:port` that was dialled. */
+  readonly address: string
+  /** Absent unless the connection has failed. */
+  readonly failure?: ConnectionFailure
+}
 
 export type EtcdctlExited = Extract<EtcdctlEvent, { readonly kind: 'etcdctl.exited' }>
 

@@ -10,6 +10,7 @@ import { REDACTED } from '../../base/text/redact.ts'
 import { truncate, truncateError } from '../../base/text/truncate.ts'
 import { ms } from '../../base/time.ts'
 import { spellCommand } from '../../etcd/etcdctl/command-line.ts'
+import type { EndpointAttempt } from '../../etcd/etcdctl/event.ts'
 import type { RequestAction } from '../../world/actions/action-properties.ts'
 import type { RunView } from '../engine/run-view.ts'
 import type { Row } from './rows.ts'
@@ -41,7 +42,11 @@ export function describeRequest(
   outcome: RequestOutcome,
 ): Pick<Row, 'text' | 'quote' | 'topic' | 'pattern'> {
   const { action, sentAt, endedAt, failure, status, exitCode } = outcome
-  const request = formatRequest(run, action).replace(NEW_USER_PASSWORD, REDACTED)
+  const attempts = outcome.exit?.attempts ?? []
+  const request = formatRequest(run, action, attempts.at(-1)?.address).replace(
+    NEW_USER_PASSWORD,
+    REDACTED,
+  )
   const output = readOutput(outcome).replace(ROUTINE_FIELDS, '')
   if (endedAt === null) {
     const quote = formatOutput(output)
@@ -59,7 +64,7 @@ export function describeRequest(
     failure !== null
       ? formatConnectionFailure(failure)
       : exitCode !== null
-        ? findCommandError(output)
+        ? findCommandError(output) + formatFailedConnections(attempts)
         : toLine(`${status} ${output}`, MAX_ARGUMENT_LENGTH, truncateError)
   return {
     topic: 'failed-request',
@@ -69,15 +74,26 @@ export function describeRequest(
   }
 }
 
-/** Formats a request with the machine that sends it and, if that is another one, the member that it asks. */
-export function formatRequest(run: RunView, action: RequestAction): string {
+/** etcdctl retries a failed connection until its deadline, and then reports only the deadline. */
+function formatFailedConnections(attempts: readonly EndpointAttempt[]): string {
+  const failed = attempts.flatMap(({ address, failure }) =>
+    failure === undefined ? [] : `${address}: ${formatConnectionFailure(failure)}`,
+  )
+  return failed.length === 0 ? '' : ` (connection to ${failed.sort().join('; to ')})`
+}
+
+/**
+ * Formats a request with the machine that sends it and, if that is another one, the member that it asks.
+ * @param failedAt The address at which a command has failed, which may be one of several.
+ */
+export function formatRequest(run: RunView, action: RequestAction, failedAt?: string): string {
   const from = action.from === 'operator' ? '' : ` on ${action.from}`
   if (action.kind === 'raw-request') return `${action.method} ${action.path}${from}`
   if (action.kind === 'request')
     return `${action.method} ${action.url} ${toLine(action.body, MAX_OUTPUT_LENGTH)}`.trim() + from
   const { input, endpoints } = action
   const words = spellCommand(action).map((arg) => toLine(arg, MAX_ARGUMENT_LENGTH) || '""')
-  const [endpoint, other] = endpoints
+  const [endpoint, other] = failedAt !== undefined && endpoints.length > 1 ? [failedAt] : endpoints
   const target = run.machines().find(({ ip }) => ip === hostOf(endpoint ?? ''))?.name
   const isAddressed = endpoint !== undefined && other === undefined && target !== action.from
   return [

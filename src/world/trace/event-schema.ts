@@ -570,6 +570,7 @@ const TABLE: FieldTable = {
     output: 'text',
     result: 'optional object',
     conclusion: 'optional object',
+    attempts: 'optional object',
   },
   'snapshot.saved': { needs: [], file: SETTING, revision: 'number' },
   'snapshot.restored': {

@@ -3,7 +3,7 @@ import { readCommand } from '../../../etcd/etcdctl/command-line.ts'
 import { isHarmful } from '../../../world/actions/action-properties.ts'
 import { type Effect, isEffective } from '../../../world/actions/effects.ts'
 import { withoutTrigger } from '../../../world/actions/triggers.ts'
-import type { FailureFacts, RunWarning } from '../../engine/failure.ts'
+import { type FailureFacts, type RunWarning, withTypeScriptHint } from '../../engine/failure.ts'
 import {
   describeNoEffect,
   type EffectGroup,
@@ -65,7 +65,9 @@ export function examineFaults(input: {
   const warnings = own
     .filter((group) => !isFinalGroup(group))
     .flatMap((group) =>
-      describeNoEffect(group).map(({ message, location }): RunWarning => {
+      describeNoEffect(group).map((failure): RunWarning => {
+        const { message, hint, location } =
+          group.step?.written === undefined ? failure : withTypeScriptHint(failure)
         const {
           step,
           effects: [{ origin }],
@@ -75,7 +77,7 @@ export function examineFaults(input: {
           step?.written === undefined
             ? `step ${step && steps.indexOf(step) + 1}, action ${step?.actions.indexOf(origin)}`
             : `added step ${withoutTrigger(origin).kind}`
-        return { kind: 'idle-fault', subject, message, location }
+        return { kind: 'idle-fault', subject, message: `${message} ${hint}`, location }
       }),
     )
   return {
