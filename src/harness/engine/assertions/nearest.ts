@@ -2,7 +2,6 @@
 
 import { summarizeLogLine } from '../../../base/text/log-line.ts'
 import { truncate } from '../../../base/text/truncate.ts'
-import type { SimTime } from '../../../base/time.ts'
 import { fieldOf, matchesField } from '../../../world/pattern.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { Assertion, Expectation, Timing } from '../../scenario/scenario.ts'
@@ -29,10 +28,13 @@ interface Resemblance {
 /**
  * Describes the event that comes closest to an expected event that never occurred, such as `term: 3
  * on m1 at 11.188s`. Returns undefined if no event is similar, or none was missing.
+ * @param afterSeq The sequence number of the last event before the window, if that begins within a
+ *   microsecond.
  */
 export function describeNearest(
   { assertions, timing }: Expectation,
   view: RunView,
+  afterSeq = 0,
 ): string | undefined {
   if (timing.kind === 'never' || timing.kind === 'always') return undefined
   const { aliases } = view
@@ -47,16 +49,18 @@ export function describeNearest(
       if (best === undefined || (resemblance.score - best.score || best.gapUs - gapUs) > 0)
         best = { ...resemblance, record, gapUs }
     }
-    if (best === undefined || (best.score === 1 && best.gapUs === 0)) continue
-    const { text, record } = best
+    if (best === undefined) continue
+    const { text, record, score } = best
+    const when = describeTiming(record, timing, afterSeq)
+    if (score === 1 && when === '') continue
     const where = record.machine === null ? '' : ` on ${record.machine}`
-    return `${text}${where} at ${formatTimeMs(record.t)}${describeTiming(record.t, timing)}`
+    return `${text}${where} at ${formatTimeMs(record.t)}${when}`
   }
   return undefined
 }
 
-function describeTiming(t: SimTime, timing: Timing): string {
-  if (t < (timing.from ?? 0)) return ', before the window'
+function describeTiming({ t, seq }: TraceRecord, timing: Timing, afterSeq: number): string {
+  if (t < (timing.from ?? 0) || seq <= afterSeq) return ', before the window'
   return t > deadlineOf(timing) ? ', after the deadline' : ''
 }
 
