@@ -114,6 +114,8 @@ export default defineConfig(({ mode }) => {
         ETCDSIM_PROPERTY_SEED: seed,
         ETCDSIM_PROPERTY_SCALE: scale,
         ETCDSIM_PROTOCOL_RUNS: runs,
+        // The printed commands depend on the package manager.
+        npm_config_user_agent: 'npm',
       },
       globalSetup: ['test/support/temporary-folder.ts'],
       setupFiles: ['test/support/setup.ts', ...(hasBudget ? ['test/support/event-budget.ts'] : [])],

@@ -1,6 +1,7 @@
 import { sep } from 'node:path'
 import { type Issue, SimError } from '../../base/errors.ts'
 import type { EtcdVersion } from '../../base/version.ts'
+import { formatEtcdsimCommand } from '../../harness/files/launch.ts'
 import { toRealPath } from '../../harness/files/real-path.ts'
 import { requireNeeds, type Supplied } from '../../harness/run/needs.ts'
 import { findAssumptions } from '../../harness/scenario/errors/warnings.ts'
@@ -87,7 +88,7 @@ export async function openScenarios(
   const open = async (found: ResolvedFile): Promise<void> => {
     const opened = await catchIssues(found.displayName, async () => {
       const loaded = await loadResolvedFile(found, etcdVersion, (path) => paths.push(path))
-      requireNeeds(loaded.scenario, extensions)
+      requireNeeds(loaded.scenario, { program: formatEtcdsimCommand(), ...extensions })
       return loaded
     })
     if (opened === undefined) return

@@ -18,11 +18,7 @@ import {
 } from '../../harness/engine/failure.ts'
 import type { Simulation } from '../../harness/engine/simulation.ts'
 import { listAllowedViolations } from '../../harness/engine/simulation-options.ts'
-import {
-  describeLaunch,
-  formatPackageCommand,
-  inWorkingDirectory,
-} from '../../harness/files/launch.ts'
+import { formatEtcdsimCommand, inWorkingDirectory } from '../../harness/files/launch.ts'
 import { locateTroubleshootingPage, packageVersion } from '../../harness/files/package.ts'
 import { quotePath, toPortablePath, toUserShell } from '../../harness/files/platform.ts'
 import { describeSaved } from '../../harness/files/saved-failure.ts'
@@ -343,7 +339,7 @@ function saveReplay(baseName: string, replay: Replay, test: TestIdentity) {
 }
 
 function formatPlaygroundLine(trace: string): string {
-  const command = `${formatPackageCommand('etcdsim', describeLaunch())} playground ${quotePath(trace)}`
+  const command = `${formatEtcdsimCommand()} playground ${quotePath(trace)}`
   return `Open in the browser: ${inWorkingDirectory(command, process.env)}`
 }
 

@@ -24,6 +24,7 @@ import {
   type SimulationOptions,
 } from '../../harness/engine/simulation-options.ts'
 import { listUnstartedFaults } from '../../harness/engine/step-effects.ts'
+import { formatEtcdsimCommand } from '../../harness/files/launch.ts'
 import { loadScenario } from '../../harness/files/load-scenario.ts'
 import { writeSaved } from '../../harness/files/saved-failure.ts'
 import { findNeeds, requireNeeds, writeNeeds } from '../../harness/run/needs.ts'
@@ -266,7 +267,7 @@ export function searchScenarios<T>(
 function runSaved(file: string, extensions: Extensions): Run {
   const saved = loadScenario(file)
   const { bugs: injected = [], properties: failed = [] } = saved.needs ?? {}
-  requireNeeds(saved, { ...extensions, bugs: injected })
+  requireNeeds(saved, { ...extensions, bugs: injected, program: formatEtcdsimCommand() })
   const bugs = saved.bugs.filter((name) => !injected.includes(name))
   // Shrinking ends a scenario at its failure, before any other `eventually` has to hold.
   const properties = (extensions.properties ?? []).filter(

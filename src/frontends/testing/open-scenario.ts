@@ -4,6 +4,7 @@ import { unlessInvalid } from '../../base/errors.ts'
 import { type Duration, formatDuration, MAX_DURATION_US } from '../../base/text/duration.ts'
 import { type Micros, ms, type SimTime, seconds } from '../../base/time.ts'
 import type { Simulation } from '../../harness/engine/simulation.ts'
+import { formatEtcdsimCommand } from '../../harness/files/launch.ts'
 import { loadScenarioArgument } from '../../harness/files/load-scenario.ts'
 import { requireNeeds } from '../../harness/run/needs.ts'
 import { isScenario, type ScenarioArgument, toPlainData } from '../../harness/scenario/build.ts'
@@ -46,7 +47,11 @@ export function openScenario(
   given: Scenario['from'],
 ): (seed: string) => Cases {
   const document = edit(toDocument(argument), given ? [set(['from'], given)] : [])
-  if (document.input.needs) requireNeeds(resolveDocument(document), options.extensions ?? {})
+  if (document.input.needs)
+    requireNeeds(resolveDocument(document), {
+      ...options.extensions,
+      program: formatEtcdsimCommand(),
+    })
   const { from = 'up' } = document.input
   const { steps = [], expect = [], duration } = Object(argument)
   const isPlain = !isScenario(argument) && !duration && steps.length + expect.length === 0

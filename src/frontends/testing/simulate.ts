@@ -27,6 +27,7 @@ import {
   SIMULATION_OPTIONS,
   type SimulationOptions,
 } from '../../harness/engine/simulation-options.ts'
+import { formatEtcdsimCommand } from '../../harness/files/launch.ts'
 import { loadScenarioArgument } from '../../harness/files/load-scenario.ts'
 import { requireNeeds } from '../../harness/run/needs.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
@@ -291,7 +292,7 @@ export async function runWorld<T>(
   requireNodeInternals()
   installShims()
   const run = startInSandbox(cluster, { ...options, watchBug: settings.watchBug, drawn })
-  requireNeeds(run.scenario, { ...run.options, hasBody: true })
+  requireNeeds(run.scenario, { ...run.options, hasBody: true, program: formatEtcdsimCommand() })
   // An invalid step is an error in the input, so report it before it can look like a failed test.
   const parsedFaults = parseSteps(faults, { ...run.stepScope, now: 0 })
   run.validateSteps(parsedFaults)

@@ -1,9 +1,9 @@
 // How a printed command starts a program.
 //
 // The user pastes it into a shell, which has nothing of what a package manager or an npm script has
-// set up for this process: the PATH, NODE_OPTIONS and the working directory. So a command never
-// depends on which tool has started the process. It names a program by how that is installed, and
-// spells out the rest.
+// set up for this process: the PATH, NODE_OPTIONS and the working directory. So a command names
+// a program by how that is installed, and spells out the rest. It uses the package manager that has
+// started the process, because a project can forbid the others with `devEngines`.
 
 import { shellQuote } from '../../base/text/shell-quote.ts'
 import { quotePath } from './platform.ts'
@@ -65,12 +65,25 @@ export function formatNodeCommand(launch: Launch): string {
 const quoteValue = (_: string, name: string | undefined, value: string): string =>
   (name ?? '') + shellQuote(value)
 
+/** How each package manager other than npm runs the program of a dependency. */
+const PACKAGE_RUNNERS: ReadonlyMap<string, string> = new Map([
+  ['pnpm', 'pnpm exec'],
+  ['yarn', 'yarn'],
+  ['bun', 'bunx'],
+])
+
 /**
- * Returns the command for a program that a dependency of the project provides. `npx` finds it in the
- * `node_modules` of npm, pnpm and Yarn alike.
+ * Returns the command for a program that a dependency of the project provides. If no package manager
+ * has started this process, it uses `npx`, which searches the `node_modules` of any of them.
  */
-export const formatPackageCommand = (program: string, { isPnp }: Launch): string =>
-  `${isPnp ? 'yarn' : 'npx'} ${program}`
+export function formatPackageCommand(program: string, { env, isPnp }: Launch): string {
+  // The variable has the form `pnpm/10.4.1 npm/? node/v24.0.0 linux x64`.
+  const [manager = ''] = (env.npm_config_user_agent ?? '').split('/')
+  return `${PACKAGE_RUNNERS.get(manager) ?? (isPnp ? 'yarn' : 'npx')} ${program}`
+}
+
+/** Returns the command that starts the etcdsim of the project in which this process runs. */
+export const formatEtcdsimCommand = (): string => formatPackageCommand('etcdsim', describeLaunch())
 
 /** Like `formatPackageCommand`, with the loader flags of this process in NODE_OPTIONS. */
 export function formatRunnerCommand(program: string, launch: Launch): string {

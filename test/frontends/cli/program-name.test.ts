@@ -111,3 +111,16 @@ test.each<[Partial<Launch>, string, string]>([
   expect(formatNodeCommand(launch(given))).toBe(node)
   expect(formatRunnerCommand('jest', launch(given))).toBe(runner)
 })
+
+test.each([
+  ['npm/11.6.0 node/v24.9.0 linux x64', 'npx'],
+  ['pnpm/12.0.0 npm/? node/v24.9.0 linux x64', 'pnpm exec'],
+  ['yarn/1.22.22 npm/? node/v24.9.0 linux x64', 'yarn'],
+  ['bun/1.3.0 npm/? node/v24.3.0 linux x64', 'bunx'],
+  ['another/1.0.0', 'npx'],
+])('a command uses the package manager of the user agent %s', (agent, runner) => {
+  const given = launch({ env: { npm_config_user_agent: agent } })
+
+  expect(detectProgramName(given, installed)).toBe(`${runner} etcdsim`)
+  expect(formatRunnerCommand('vitest run', given)).toBe(`${runner} vitest run`)
+})

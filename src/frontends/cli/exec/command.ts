@@ -15,6 +15,7 @@ import { shellQuote } from '../../../base/text/shell-quote.ts'
 import { type Micros, minutes, ms, seconds } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import { Simulation } from '../../../harness/engine/simulation.ts'
+import { formatEtcdsimCommand } from '../../../harness/files/launch.ts'
 import { packageVersion } from '../../../harness/files/package.ts'
 import { toPortablePath } from '../../../harness/files/platform.ts'
 import { describeSaved } from '../../../harness/files/saved-failure.ts'
@@ -116,7 +117,7 @@ export async function execCommand(
   terminal: Terminal,
 ): Promise<ExitCode> {
   const opened = await openServedScenario(options.replay ?? options.scenario, options, terminal)
-  requireNeeds(opened, { hasBody: true })
+  requireNeeds(opened, { hasBody: true, program: formatEtcdsimCommand() })
   // Any word of the command may name its script or its data, also inside an option or a shell script.
   const parts = command.flatMap((word) => [
     word,
