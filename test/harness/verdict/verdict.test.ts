@@ -281,7 +281,7 @@ steps:
   - { at: 7s, curl: { url: "http://10.10.10.1:2379/health", from: m1 }, allow-failure: true }
 ${steps.map((step) => `  - ${step}\n`).join('')}`),
     ).warnings.map(
-      ({ location, message }) => `${location?.line}: ${/because (.*)\./.exec(message)?.[1]}`,
+      ({ location, message }) => `${location?.line}: ${/because (.*?)\./.exec(message)?.[1]}`,
     )
 
   test('warns unless it triggers or is allowed to fail', () => {
