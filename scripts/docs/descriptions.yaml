@@ -112,6 +112,7 @@ event-fields:
   address: The `host:port` that was dialled.
   args: The arguments of the command.
   attachedTo: The ID of the lease that a put has attached the key to. Absent if there is none.
+  attempts: If the last call of the command has failed, a list of its latest attempt at each endpoint, oldest first. Each has an `address`, and a `failure` if the connection failed.
   body: The body of the request or response, or a part of it. A long one is truncated.
   boot: How often the machine has booted, including this time.
   bootstrapMode: "How etcd starts: `new`, `existing`, `restart` or `proxy`."
