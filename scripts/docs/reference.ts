@@ -189,6 +189,7 @@ const FIELD_TYPES: Readonly<Record<FieldType, string>> = {
   object: ' (map)',
   'optional text': ' (optional)',
   'optional object': ' (optional map)',
+  'optional objects': ' (optional list)',
 }
 
 function eventsPage(): string {

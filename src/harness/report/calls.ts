@@ -1,4 +1,4 @@
-// Chooses which calls of a test's applications its report shows.
+// Chooses which calls of a test's applications its report shows, and which lines of their output.
 //
 // The starts and ends of faults divide a run into periods. A bug shows in what an application does just
 // before and just after such a boundary, however long ago that was. The report therefore keeps the calls
@@ -13,8 +13,9 @@ import type { RunView } from '../engine/run-view.ts'
 
 /** What the choice of calls needs to know about a call. */
 export interface CallFacts {
-  /** `upkeep` is the grant, the renewal or the revocation of a lease. */
-  readonly effect: 'write' | 'read' | 'upkeep'
+  readonly isWrite: boolean
+  /** True for the prompt grant, renewal or revocation of a lease, and for a response of a watch without news. */
+  readonly isRoutine: boolean
   /** Equal for calls with the same request and the same result, whichever server they have reached. */
   readonly signature: string
   /** For a failed call: equal for calls of one method that have failed in the same way. */
@@ -28,36 +29,39 @@ export interface ClientRow extends ApplicationLogRow {
   readonly call?: CallFacts
 }
 
-/** A call and its place among the faults. */
-export interface PlacedCall extends CallFacts {
+/** A call or a line of output, and its place among the faults. */
+export interface PlacedCall extends Partial<CallFacts> {
+  readonly quota: keyof typeof MAX_ROWS
   /** The number of boundaries up to the call. Period 0 precedes the first fault. */
   readonly period: number
   /** True if the call is routine, and shown only on request. */
   readonly isMinor: boolean
 }
 
-/** The number of calls that a report shows. The failed ones have their own quota, or a lost write would disappear. */
-const MAX_CALLS = { succeeded: 14, failed: 8 }
+/** The number of rows that a report shows. Failed calls have their own quota, or a lost write would disappear. */
+const MAX_ROWS = { succeeded: 14, failed: 8, output: 12 }
 
-/** Returns a function that places the calls of a run, which it must be given in order. */
-export function createCallPlacer(run: RunView): (at: SimTime, call: CallFacts) => PlacedCall {
+/** Returns a function that places the calls and the output of a run, which it must be given in order. */
+export function createCallPlacer(run: RunView): (row: ClientRow) => PlacedCall | undefined {
   const times = run.world.effects.all.flatMap(({ action, at, endedAt }) =>
     isHarmful(action) ? [at, endedAt ?? at] : [],
   )
   const boundaries = [...new Set(times)].sort((a, b) => a - b)
   const usualErrors = new Set<string>()
-  return (at, call) => {
+  return ({ at, kind, call }) => {
     const period = partitionPoint(boundaries, (t) => t <= at)
-    const { error, effect } = call
-    if (error === undefined) return { ...call, period, isMinor: effect === 'upkeep' }
+    if (kind === 'log') return { quota: 'output', period, isMinor: false }
+    if (call === undefined) return undefined
+    const { error, isRoutine } = call
+    if (error === undefined) return { ...call, quota: 'succeeded', period, isMinor: isRoutine }
     // An error that also occurs before the first fault is not the effect of a fault.
     if (period === 0) usualErrors.add(error)
-    return { ...call, period, isMinor: period > 0 && usualErrors.has(error) }
+    return { ...call, quota: 'failed', period, isMinor: period > 0 && usualErrors.has(error) }
   }
 }
 
 /**
- * Returns the rows of the calls to show.
+ * Returns the calls and the lines of output to show.
  * @param rows In order, with equal calls folded.
  * @param lastOf Returns the time of the last call of a row.
  */
@@ -71,15 +75,15 @@ export function selectCalls<R extends { readonly actor: string; readonly call?: 
   for (const row of rows) {
     const { actor, call } = row
     if (call === undefined || call.isMinor) continue
-    const hasFailed = call.error !== undefined
-    const key = `${actor} ${call.period} ${hasFailed}`
+    const hasSucceeded = call.quota === 'succeeded'
+    const key = `${actor} ${call.period} ${call.quota}`
     const own = series.get(key) ?? []
     series.set(key, own)
-    const toWrite = hasFailed ? Infinity : (sinceFailedWrite.get(actor) ?? Infinity)
+    const toWrite = hasSucceeded ? (sinceFailedWrite.get(actor) ?? Infinity) : Infinity
     // The start of the run is no boundary.
     own.push({ row, call, toStart: Math.min(call.period === 0 ? Infinity : own.length, toWrite) })
-    if (!hasFailed) sinceFailedWrite.set(actor, toWrite + 1)
-    else if (call.effect === 'write') sinceFailedWrite.set(actor, 0)
+    if (hasSucceeded) sinceFailedWrite.set(actor, toWrite + 1)
+    else if (call.isWrite) sinceFailedWrite.set(actor, 0)
   }
   const ranked = [...series.values()]
     .flatMap((own) =>
@@ -91,11 +95,10 @@ export function selectCalls<R extends { readonly actor: string; readonly call?: 
     .sort(
       (a, b) =>
         a.distance - b.distance ||
-        Number(b.call.effect === 'write') - Number(a.call.effect === 'write') ||
+        Number(b.call.isWrite === true) - Number(a.call.isWrite === true) ||
         b.call.period - a.call.period,
     )
-  return [
-    ...ranked.filter(({ call }) => call.error === undefined).slice(0, MAX_CALLS.succeeded),
-    ...ranked.filter(({ call }) => call.error !== undefined).slice(0, MAX_CALLS.failed),
-  ].map(({ row }) => row)
+  return Object.entries(MAX_ROWS).flatMap(([quota, count]) =>
+    ranked.flatMap(({ row, call }) => (call.quota === quota ? [row] : [])).slice(0, count),
+  )
 }

@@ -64,7 +64,7 @@ interface Candidate extends Omit<Row, 'topic'>, Pick<ReportEvent, 'repeats'> {
   readonly call?: PlacedCall
 }
 
-/** The number of rows that a report shows of each group, and of each diagnosis. `selectCalls` chooses the calls. */
+/** The number of rows that a report shows of each group, and of each diagnosis. `selectCalls` chooses calls and output. */
 const MAX_ROWS: Readonly<Record<Group, number>> = {
   step: 24,
   diagnosis: 4,
@@ -91,7 +91,7 @@ const MAX_ROWS: Readonly<Record<Group, number>> = {
   failed: 0,
   server: 6,
   process: 6,
-  log: 12,
+  log: 0,
 }
 
 const ERRORS: readonly Group[] = ['failed', 'failed-request', 'exit']
@@ -123,9 +123,7 @@ export function listEvents(
   const place = createCallPlacer(run)
   const all = [
     ...rows.map((row) => (clientRows.length === 0 ? row : withDecimalLease(row))),
-    ...clientRows
-      .filter(({ at }) => at <= run.now)
-      .map((row) => toCandidate(row, row.call && place(row.at, row.call))),
+    ...clientRows.filter(({ at }) => at <= run.now).map((row) => toCandidate(row, place(row))),
   ].sort((a, b) => a.t - b.t)
   const lastOf = ({ t, repeats }: Candidate) => repeats?.lastAt ?? t
   const folded: Candidate[] = [
@@ -214,8 +212,8 @@ const toCandidate = (
   actor: host,
   text: CLIENT_VERBS[kind] + text,
   topic: kind,
-  // Equal calls fold only within a period.
-  ...(call && { call, pattern: `${call.period} ${call.signature}` }),
+  // Equal rows fold only within a period.
+  ...(call && { call, pattern: `${call.period} ${call.signature ?? text}` }),
 })
 
 /** The calls of a test have lease IDs in decimal, so its other rows use that form too. */

@@ -100,7 +100,7 @@ function createRows(call: SentCall): readonly TimelineRow[] {
     host,
     kind: error === undefined ? 'call' : 'failed',
     text: `${server} ${request}: ${result}`.trimStart(),
-    call: toCallFacts(call, `${request}: ${error ?? 'slow'}`, error),
+    call: toCallFacts(call, `${request}: ${error ?? 'slow'}`, error ? { error } : { isSlow: true }),
   })
   if (answeredAt !== undefined)
     return [toRow(`waits ${formatDelay(answeredAt - at)} for the response`)]

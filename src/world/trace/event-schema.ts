@@ -30,6 +30,7 @@ export type FieldType =
   | 'record'
   | 'object'
   | 'optional object'
+  | 'optional objects'
 
 type EventOf<K extends TraceEvent['kind']> = TraceEvent & { readonly kind: K }
 
@@ -53,7 +54,9 @@ type FieldTypeOf<V> = [V] extends [string]
                 : undefined extends V
                   ? [V] extends [string | undefined]
                     ? 'optional text'
-                    : 'optional object'
+                    : [V] extends [readonly object[] | undefined]
+                      ? 'optional objects'
+                      : 'optional object'
                   : 'object'
 
 /**
@@ -571,7 +574,7 @@ const TABLE: FieldTable = {
     output: 'text',
     result: 'optional object',
     conclusion: 'optional object',
-    attempts: 'optional object',
+    attempts: 'optional objects',
   },
   'snapshot.saved': { needs: [], file: SETTING, revision: 'number' },
   'snapshot.restored': {

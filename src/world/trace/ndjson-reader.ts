@@ -229,6 +229,8 @@ function hasType(type: FieldType, field: string, value: unknown): boolean {
       return value === undefined || typeof value === 'string'
     case 'optional object':
       return value === undefined || isRecord(value)
+    case 'optional objects':
+      return value === undefined || (Array.isArray(value) && value.every(isRecord))
     case 'object':
       return typeof value === 'object' && value !== null && 'kind' in value
   }

@@ -42,6 +42,15 @@ duration: 20s`,
   })
 })
 
+test('the trace of a test with a failed etcdctl command opens on the row of that command', async () => {
+  const { report } = await playFailedTest('report-etcdctl', [], async (world) => {
+    await world.apply({ isolate: 'm3' })
+    await world.apply({ put: { key: 'a', value: 'b', to: 'm3' }, 'allow-failure': true })
+  })
+
+  expect(report.rows.find(({ kind }) => kind === 'error')?.text).toContain('on m3 fails')
+})
+
 test.each([
   ['a scenario that passes', { edits: { scenario: 'cluster: 1\nduration: 5s' } }],
   ['a lesson that violates an invariant', { scenarioName: 'split-brain' }],
@@ -134,6 +143,27 @@ describe('a failed test of an application', () => {
     expect(shown).not.toMatch(/fault pause.*lease not found/s)
   })
 
+  test('shows the output and the watch events just after an early fault', async () => {
+    const failed = await playFailedTest('report-output', ['shop'], async (world) => {
+      await world.apply({ 'reset-connections': 'm1' })
+      const main = async () => {
+        const etcd = connect(world)
+        await etcd.watch().key('a').create()
+        for (let value = 1; value <= 30; value += 1) {
+          await etcd.put('a').value(value)
+          console.log(`sent ${value}.`)
+        }
+        etcd.close()
+      }
+      await world.runApp(main, { on: 'shop' })
+    })
+    const shown = listShown(failed)
+
+    for (const text of ['sent 1.', 'sent 30.', '"a" = "1" at revision 2'])
+      expect(shown).toContain(text)
+    expect(shown).not.toMatch(/sent 15|created: true/)
+  })
+
   test('decodes the keys and values of the JSON gateway', async () => {
     const failed = await playFailedTest('report-gateway', ['shop'], async (world) => {
       const put = { key: btoa('a'), value: btoa('x'.repeat(500)) }
@@ -160,7 +190,10 @@ test('a release between two rows leaves a gap in the bar, in which another host 
     { host: 'alice', held: [bar(0, 10), bar(11, NEVER)], impairments: [] },
     { host: 'bob', held: [bar(10, 11)], impairments: [] },
   ]
-  const [first, second] = layOutLanes(lanes, [0, 1_000_000])
+  const [first, second] = layOutLanes(
+    lanes,
+    [0, 1_000_000].map((at) => ({ at, actor: 'm1' })),
+  )
 
   expect(first?.slots).toBe(3)
   expect(first?.lanes.map(({ held }) => held.map(({ from, until }) => [from, until]))).toEqual([

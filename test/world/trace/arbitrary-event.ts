@@ -57,6 +57,8 @@ function fieldArbitrary(field: string, type: FieldType): fc.Arbitrary<unknown> {
       return fc.constant('etcdutl')
     case 'optional object':
       return fc.constant({ kind: 'grpc', messages: [{ count: 1 }] })
+    case 'optional objects':
+      return fc.constant([{ address: '10.10.10.1:2379' }])
     case 'object':
       return fc.constantFrom(...actions)
   }

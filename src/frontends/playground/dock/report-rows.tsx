@@ -12,14 +12,7 @@ const ROWS_BEFORE_FAULT = 3
 
 export function ReportRows({ report }: { report: PageReport }) {
   const { rows, lanes } = report
-  const layout = useMemo(
-    () =>
-      layOutLanes(
-        lanes,
-        rows.map(({ at }) => at),
-      ),
-    [lanes, rows],
-  )
+  const layout = useMemo(() => layOutLanes(lanes, rows), [lanes, rows])
   const list = useRef<HTMLOListElement>(null)
   const { stops } = playback.value
   const current = cursor.value > (stops.at(-1)?.last ?? 0) ? -1 : stepIndex.value

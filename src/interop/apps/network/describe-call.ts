@@ -1,6 +1,7 @@
 import { formatLeaseId } from '../../../base/text/hex-id.ts'
 import { METHODS, type MethodName } from '../../../etcd/api/methods.ts'
 import { grpcMethodOf, routeOf } from '../../../etcd/api/route.ts'
+import type { Message } from '../../../etcd/api/schema.ts'
 import { parseBody } from '../../../etcd/client/read-call.ts'
 import { parseV3Response } from '../../../etcd/client/v3-call.ts'
 import type { CallFacts } from '../../../harness/report/calls.ts'
@@ -55,55 +56,67 @@ export function describeWatchRequests(call: Call, { messages }: GrpcBody): reado
   return messages.map((message) => describeRequest(call, { kind: 'grpc', messages: [message] }))
 }
 
-const EFFECTS: { readonly [M in MethodName]?: CallFacts['effect'] } = {
-  'etcdserverpb.KV/Put': 'write',
-  'etcdserverpb.KV/DeleteRange': 'write',
-  'etcdserverpb.KV/Txn': 'write',
-  'v3lockpb.Lock/Lock': 'write',
-  'v3lockpb.Lock/Unlock': 'write',
-  'v3electionpb.Election/Campaign': 'write',
-  'v3electionpb.Election/Proclaim': 'write',
-  'v3electionpb.Election/Resign': 'write',
-  'etcdserverpb.Lease/LeaseGrant': 'upkeep',
-  'etcdserverpb.Lease/LeaseKeepAlive': 'upkeep',
-  'etcdserverpb.Lease/LeaseRevoke': 'upkeep',
+const WRITE_RPCS: ReadonlySet<MethodName> = new Set([
+  'etcdserverpb.KV/Put',
+  'etcdserverpb.KV/DeleteRange',
+  'etcdserverpb.KV/Txn',
+  'v3lockpb.Lock/Lock',
+  'v3lockpb.Lock/Unlock',
+  'v3electionpb.Election/Campaign',
+  'v3electionpb.Election/Proclaim',
+  'v3electionpb.Election/Resign',
+])
+
+const LEASE_RPCS: ReadonlySet<MethodName> = new Set([
+  'etcdserverpb.Lease/LeaseGrant',
+  'etcdserverpb.Lease/LeaseKeepAlive',
+  'etcdserverpb.Lease/LeaseRevoke',
+])
+
+/** How a call has ended, or what one chunk of its response says. */
+export interface CallResult {
+  /** How the call has failed, without IDs or other details that differ between calls. */
+  readonly error?: string
+  /** True if the response was late. */
+  readonly isSlow?: boolean
+  /** True if a watch only confirms a request of its client, or reports progress. */
+  readonly isAcknowledgement?: boolean
+  /** See `ApplicationLogRow.lease`. */
+  readonly lease?: string
 }
 
 /**
  * Returns the facts by which a report chooses among calls.
  * @param text The request and its result, without the server.
- * @param error How the call has failed, without IDs or other details that differ between calls.
  */
-export function toCallFacts(call: Target, text: string, error?: string): CallFacts {
+export function toCallFacts(call: Target, text: string, result: CallResult = {}): CallFacts {
+  const { error, isSlow, isAcknowledgement } = result
   const route = routeOf(call)
-  const usual = call.method === 'GET' || route.kind === 'rpc' ? 'read' : 'write'
-  const effect = (route.kind === 'rpc' && EFFECTS[route.rpc]) || usual
-  // The calls for different leases are alike.
-  const signature = effect === 'upkeep' ? `${route.path} ${error}` : text
-  return { effect, signature, ...(error && { error: `${call.method} ${route.path} ${error}` }) }
+  const rpc = route.kind === 'rpc' ? route.rpc : undefined
+  const isUpkeep = isAcknowledgement === true || (rpc !== undefined && LEASE_RPCS.has(rpc))
+  return {
+    isWrite: rpc === undefined ? call.method !== 'GET' : WRITE_RPCS.has(rpc),
+    isRoutine: isUpkeep && !isSlow && error === undefined,
+    // The calls for different leases are alike.
+    signature: isUpkeep ? `${route.path} ${error ?? isSlow}` : text,
+    ...(error && { error: `${call.method} ${route.path} ${error}` }),
+  }
 }
 
 /** Like `toCallFacts`, for a connection that has failed before or between calls. */
 export const toConnectionFacts = (signature: string, error: string): CallFacts => ({
-  effect: 'read',
+  isWrite: false,
+  isRoutine: false,
   signature,
   error,
 })
 
-/** A response, or one chunk of it. */
-interface ResponseDescription {
-  readonly text: string
-  /** Present if the call has failed. See `toCallFacts`. */
-  readonly error?: string
-  /** See `ApplicationLogRow.lease`. */
-  readonly lease?: string
-}
-
+/** Describes a response, or one chunk of it. */
 export function describeResponse(
   call: Call,
   status: number,
   { body, grpc }: { readonly body: string; readonly grpc?: GrpcBody },
-): ResponseDescription {
+): CallResult & { readonly text: string } {
   const rpc = grpcMethodOf(call)
   if (rpc === undefined || status >= 400) {
     const read = status < 400 ? readGatewayBody(call, 1, body) : undefined
@@ -124,11 +137,15 @@ export function describeResponse(
   return {
     text: messages.map((message) => formatMessage(METHODS[rpc][1], message)).join(' '),
     ...(isCompacted && { error: 'compacted' }),
+    isAcknowledgement: rpc === 'etcdserverpb.Watch/Watch' && !messages.some(hasWatchNews),
     ...readGrant(rpc, messages[0]),
   }
 }
 
-const readGrant = (rpc: MethodName, response: object = {}): Pick<ResponseDescription, 'lease'> =>
+const hasWatchNews = ({ events = [], cancelReason }: Partial<Message<'WatchResponse'>>): boolean =>
+  events.length > 0 || Boolean(cancelReason)
+
+const readGrant = (rpc: MethodName, response: object = {}): Pick<CallResult, 'lease'> =>
   rpc === 'etcdserverpb.Lease/LeaseGrant' && 'id' in response
     ? { lease: formatLeaseId(String(response.id)) }
     : {}

@@ -12,6 +12,7 @@ import { AppProcess, type Runtime } from '../runtime/process.ts'
 import type { SentCall } from '../slow-calls.ts'
 import type { Call } from './calls.ts'
 import {
+  type CallResult,
   classifyAnswer,
   describeRequest,
   describeResponse,
@@ -95,8 +96,9 @@ export class SimulatedPorts {
   }
 
   /** @param text The request and its result, without the server. */
-  private addRow(call: Call, text: string, { error, lease }: { error?: string; lease?: string }) {
-    const facts = { call: toCallFacts(call, text, error), ...(lease && { lease }) }
+  private addRow(call: Call, text: string, result: CallResult) {
+    const { error, lease } = result
+    const facts = { call: toCallFacts(call, text, result), ...(lease && { lease }) }
     const kind = error === undefined ? 'call' : 'failed'
     return this.runtime.timeline.add(kind, call.caller, `${call.callee} ${text}`, facts)
   }
@@ -318,7 +320,7 @@ export class SimulatedPorts {
       // `SlowCalls` shows the delay of any call but a stream.
       const isDelayed = faultEffect > 0 && sent === undefined
       const delay = isDelayed ? ` (the response is delayed by ${formatDuration(faultEffect)})` : ''
-      const added = this.addRow(call, row + delay, facts)
+      const added = this.addRow(call, row + delay, { ...facts, isSlow: isDelayed })
       sent?.responses.push(added)
     }
     return faultEffect
