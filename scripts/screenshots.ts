@@ -5,6 +5,7 @@
 import { mkdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { openPage, pickFile, startBrowser } from '../test/page/browser.ts'
+import { LOCK_TEST, runFailingTest } from '../test/page/failed-runs.ts'
 import type { Browser } from './tools/playwright.ts'
 import { sharp } from './tools/sharp.ts'
 
@@ -15,12 +16,15 @@ interface Screenshot {
   readonly hash?: string
   /** The text of a scenario to open instead. */
   readonly scenario?: string
+  /** The source of a failing test, whose trace is opened instead. */
+  readonly test?: string
   /** How many times to advance to the next step. */
   readonly steps: number
   readonly isDark?: boolean
   readonly size?: { readonly width: number; readonly height: number }
 }
 
+const LAPTOP = { width: 1280, height: 720 }
 const PHONE = { width: 390, height: 844 }
 
 /** Low enough to share a laptop's first screen with the commands below it. */
@@ -48,6 +52,7 @@ const SCREENSHOTS: readonly Screenshot[] = [
   { name: 'playground/split-brain', hash: '#s=split-brain', steps: 10 },
   { name: 'playground/raft-uncommitted', hash: '#s=leader-partition&w=raft', steps: 6 },
   { name: 'playground/failure', scenario: LOST_LEASE, steps: 0 },
+  { name: 'playground/application-failure', test: LOCK_TEST, steps: 0, size: LAPTOP },
   {
     name: 'playground/sandbox',
     hash: `#s=sandbox&steps=${JSON.stringify([
@@ -60,15 +65,21 @@ const SCREENSHOTS: readonly Screenshot[] = [
   { name: 'playground/phone', steps: 5, size: PHONE },
 ]
 
+function createFile({ scenario, test }: Screenshot): { name: string; content: Buffer } | undefined {
+  if (test !== undefined) return { name: 'lock.ndjson', content: runFailingTest(test).trace }
+  return scenario === undefined ? undefined : { name: 'lock.yaml', content: Buffer.from(scenario) }
+}
+
 async function capture(browser: Browser, screenshot: Screenshot): Promise<void> {
-  const { name, hash, scenario, steps, isDark, size = { width: 1440, height: 900 } } = screenshot
+  const { name, hash, steps, isDark, size = { width: 1440, height: 900 } } = screenshot
   const { page } = await openPage(browser, hash, {
     viewport: size,
     colorScheme: isDark === true ? 'dark' : 'light',
   })
   await page.addStyleTag({ content: ':root { --text: Inter, system-ui, sans-serif }' })
-  if (scenario !== undefined) {
-    await pickFile(page, 'lock.yaml', Buffer.from(scenario))
+  const file = createFile(screenshot)
+  if (file !== undefined) {
+    await pickFile(page, file.name, file.content)
     await page.getByTestId('verdict').waitFor()
     await page.locator('.title button:focus').blur()
   }

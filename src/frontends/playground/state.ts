@@ -120,6 +120,13 @@ export function showTab(tab: Tab): void {
   isDockOpen.value = true
 }
 
+/** Undoes the opening of the dock for a report, which would cover or narrow the next scenario. */
+export function resetDock(): void {
+  activeTab.value = 'journal'
+  isDockOpen.value = false
+  if (dockChoice.value === 'shown') dockChoice.value = null
+}
+
 const EMPTY_FRAME: Frame = {
   t: 0,
   seq: 0,

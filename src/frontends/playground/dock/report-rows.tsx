@@ -10,6 +10,9 @@ import { cursor, formatTimestamp, playback, stepIndex } from '../state.ts'
 /** The number of rows that stay in view above the first fault. */
 const ROWS_BEFORE_FAULT = 3
 
+/** In the label of a bar. Whole keys of several hosts would push the rows off the screen. */
+const MAX_KEY_LENGTH = 28
+
 export function ReportRows({ report }: { report: PageReport }) {
   const { rows, lanes } = report
   const layout = useMemo(
@@ -82,6 +85,12 @@ function scrollToRow(list: HTMLElement, position: number): void {
   list.children[position]?.scrollIntoView({ block: 'nearest' })
 }
 
+/** Keeps only the end of each long key, where the keys under one prefix differ. */
+const shortenKeys = (keys: string): string =>
+  keys.replace(/[^\s,]+/g, (key) =>
+    key.length > MAX_KEY_LENGTH ? `…${key.slice(1 - MAX_KEY_LENGTH)}` : key,
+  )
+
 function RowText({
   row,
   labels = [],
@@ -97,8 +106,9 @@ function RowText({
           {' '}
           <span
             class={isHeld ? 'tag held' : bar.label === 'exited' ? 'tag exited' : 'tag impaired'}
+            title={bar.label}
           >
-            {host} {isHeld ? `holds ${bar.label}` : bar.label}
+            {host} {isHeld ? `holds ${shortenKeys(bar.label)}` : bar.label}
           </span>
         </>
       ))}

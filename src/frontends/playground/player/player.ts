@@ -43,6 +43,7 @@ import {
   loadingScenario,
   playback,
   questions,
+  resetDock,
   runSpec,
   sandbox,
   selectedMachine,
@@ -305,6 +306,7 @@ export async function load(
   faultPreview.value = undefined
   // A change to a run that is already changed keeps the way back of the first one.
   const departure = wayBack.value === undefined ? stepIndex.value : departureStep.value
+  if (isOther && currentRun.value.report !== null) resetDock()
   runSpec.value = spec
   currentRun.value = response.run
   departureStep.value = isOther || wayBack.value === undefined ? null : departure
