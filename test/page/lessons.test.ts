@@ -227,7 +227,7 @@ test('shows partitioned and crashed peers identically, and detects the injected 
   await injectFault(page, 'bug: assume-dead-means-new')
   await goToEnd(page)
   expect(await page.locator('.violation').count()).toBe(1)
-  await page.getByRole('button', { name: 'The invariant one-bootstrap-' }).click()
+  await page.getByRole('button', { name: /^The invariant one-bootstrap-/ }).click()
   expect(await page.locator('.violation').count()).toBe(1)
   await page.keyboard.press(',')
   expect(await page.locator('.violation').count()).toBe(0)

@@ -172,6 +172,7 @@ test('Back and Next stop at each row, and nowhere else', async () => {
     await page.locator('.controls .next').dispatchEvent('click')
     expect([await currentRow(), (await shownRun(page)).cursor]).toEqual([row, cursors[row]])
     expect(await isInView(page, '.report-rows [aria-current]')).toBe(true)
+    expect(await findLayoutDefects(page, '.stage, .caption-bar'), `row ${row}`).toEqual([])
   }
   expect(errors).toEqual([])
 })
