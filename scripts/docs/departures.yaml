@@ -796,7 +796,7 @@ etcdctl:
     releases: ["3.4"]
     when: A watch of etcdctl reaches a learner, and no other endpoint serves
     etcd: Keeps asking, so the watch opens once the learner is promoted
-    simulator: Waits for another endpoint to serve. If the learner is the only endpoint, the watch ends with its error
+    simulator: Waits for another endpoint to serve. If the learner is the only endpoint, the watch ends with its error. If two endpoints lead to it, the watch alternates between them and is not fast-forwarded
     evidence: source
   idle-connection-of-lock:
     direction: safer
