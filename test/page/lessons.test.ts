@@ -228,8 +228,14 @@ test('shows partitioned and crashed peers identically, and detects the injected 
   await goToEnd(page)
   expect(await page.locator('.violation').count()).toBe(1)
   await page.getByRole('button', { name: /^The invariant one-bootstrap-/ }).click()
-  expect(await page.locator('.violation').count()).toBe(1)
-  await page.keyboard.press(',')
+  // Each row of the report that shares the moment of the violation has a copy of its frame.
+  const findSeq = () =>
+    page.evaluate('etcdsim.currentRun.value.playback.frames[etcdsim.cursor.value].seq')
+  const seq = await findSeq()
+  while ((await findSeq()) === seq) {
+    expect(await page.locator('.violation').count()).toBe(1)
+    await page.keyboard.press(',')
+  }
   expect(await page.locator('.violation').count()).toBe(0)
   expect(errors).toEqual([])
 })

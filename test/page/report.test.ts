@@ -38,22 +38,19 @@ const rowsOf = (page: Page) => page.getByTestId('report-rows').getByRole('button
  * or the window. The panel scrolls vertically, with its rows passing under the heading.
  */
 const findLayoutDefects = (page: Page, scope: string): Promise<readonly string[]> =>
-  page.locator(scope).evaluateAll((roots) => {
-    const defects: string[] = []
-    const lines: { text: string; node: Node; box: DOMRect; layer: Element | null }[] = []
-    for (const root of roots) {
+  page.evaluate(`(() => {
+    const [defects, lines] = [[], []]
+    for (const root of document.querySelectorAll('${scope}')) {
       const walker = document.createTreeWalker(root, NodeFilter.SHOW_TEXT)
       for (let node = walker.nextNode(); node !== null; node = walker.nextNode()) {
-        const [parent, text] = [node.parentElement, node.textContent?.trim()]
-        if (!text || !parent?.checkVisibility({ visibilityProperty: true, opacityProperty: true }))
+        const [parent, text] = [node.parentElement, node.textContent.trim()]
+        if (!text || !parent.checkVisibility({ visibilityProperty: true, opacityProperty: true }))
           continue
         // These are excerpts, which end with an ellipsis.
         if (parent.closest('.title, .failure-note, .current-line')) continue
         const range = document.createRange()
         range.selectNodeContents(node)
-        const frame = (
-          parent.closest('button, svg, .failure, .panel') ?? root
-        ).getBoundingClientRect()
+        const frame = (parent.closest('button, svg, .failure, .panel') ?? root).getBoundingClientRect()
         const scrolls = parent.closest('.panel') !== null
         const isBounded = !scrolls || parent.closest('button, .report-heading') !== null
         for (const box of range.getClientRects()) {
@@ -62,7 +59,7 @@ const findLayoutDefects = (page: Page, scope: string): Promise<readonly string[]
             box.right > Math.min(frame.right, innerWidth) + 1 ||
             (isBounded && (box.top < frame.top - 2 || box.bottom > frame.bottom + 2)) ||
             (!scrolls && box.bottom > innerHeight)
-          if (isCut) defects.push(`cut off: ${text}`)
+          if (isCut) defects.push('cut off: ' + text)
           lines.push({ text, node, box, layer: parent.closest('.report-heading, .panel') })
         }
       }
@@ -72,32 +69,30 @@ const findLayoutDefects = (page: Page, scope: string): Promise<readonly string[]
         const width = Math.min(one.box.right, box.right) - Math.max(one.box.left, box.left)
         const height = Math.min(one.box.bottom, box.bottom) - Math.max(one.box.top, box.top)
         if (node !== one.node && layer === one.layer && width > 1 && height > 4)
-          defects.push(`overlap: ${one.text} and ${text}`)
+          defects.push('overlap: ' + one.text + ' and ' + text)
       }
     }
     return defects
-  })
+  })()`)
 
 /** Whether the top and the bottom of the first match are on the screen, with nothing in front of them. */
 const isInView = (page: Page, selector: string): Promise<boolean> =>
-  page.evaluate((selector) => {
-    const element = document.querySelector(selector)
+  page.evaluate(`(() => {
+    const element = document.querySelector('${selector}')
     if (element === null) return false
     const { left, width, top, bottom } = element.getBoundingClientRect()
     return [top + 2, bottom - 2].every((y) =>
       element.contains(document.elementFromPoint(left + width / 2, y)),
     )
-  }, selector)
+  })()`)
 
 /** Returns the page's rows as the terminal prints them, without the failures and the labels of bars. */
 const readRows = (page: Page): Promise<readonly string[]> =>
-  page.locator('.report-rows .row:not(:has(.failure))').evaluateAll((rows) =>
-    rows.map((row) => {
-      const what = row.querySelector('.what')?.cloneNode(true) as Element
-      for (const tag of what.querySelectorAll('.tag')) tag.remove()
-      return `${row.querySelector('time')?.textContent}s ${what.textContent}`
-    }),
-  )
+  page.evaluate(`[...document.querySelectorAll('.report-rows .row:not(:has(.failure))')].map((row) => {
+    const what = row.querySelector('.what').cloneNode(true)
+    for (const tag of what.querySelectorAll('.tag')) tag.remove()
+    return row.querySelector('time').textContent + 's ' + what.textContent
+  })`)
 
 const squeeze = (line: string): string => line.trim().replace(/\s+/g, ' ')
 

@@ -32,15 +32,17 @@ export function showFailure(failure: ShownFailure): void {
 
 /**
  * Sets the initial view of a newly opened run: the controls of a sandbox, or else the first
- * failure and the report.
+ * failure and the report. A report without a failure opens at its first row.
  */
 export function showInitialView(): void {
   const [first] = highlightedFailures.value
+  const { report, playback } = currentRun.value
   if (sandbox.value !== undefined) {
     seek(lastFrameOf(currentRun.value))
     activeTab.value = 'sandbox'
   } else if (first !== undefined) showFailure(first)
-  if (currentRun.value.report !== null) showTab('checks')
+  else if (report !== null) seek(playback.stops[0]?.last ?? 0)
+  if (report !== null) showTab('checks')
 }
 
 export const lastFrameOf = (run: PlaygroundRun): number => run.playback.frames.length - 1
