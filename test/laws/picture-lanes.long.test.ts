@@ -45,7 +45,12 @@ async function attach(world: World, etcd: Etcd3, { isQueue, keyOf }: Protocol, l
   }
   const key = keyOf(lease)
   await etcd.if(key, 'Create', '==', 0).then(etcd.put(key).lease(lease)).commit()
-  if (isQueue) await etcd.getAll().prefix('job/').sort('Create', 'Ascend').limit(1).exec()
+  await etcd
+    .getAll()
+    .prefix('job/')
+    .sort('Create', 'Ascend')
+    .limit(isQueue ? 1 : 100)
+    .exec()
 }
 
 function drawFault(random: Random): Step {

@@ -4,6 +4,7 @@
 // before and just after such a boundary, however long ago that was. The report therefore keeps the calls
 // that are nearest to a boundary or to the failure, counted in calls of their host and not in time.
 // A failed write is a boundary for its own host, because the calls after it include its retry.
+// The last write of each host is always near, however many reads follow it.
 
 import type { ApplicationLogRow } from '../../analysis/render/walk/application-rows.ts'
 import { partitionPoint } from '../../base/sorted.ts'
@@ -41,6 +42,9 @@ export interface PlacedCall extends Partial<CallFacts> {
 /** The number of rows that a report shows. Failed calls have their own quota, or a lost write would disappear. */
 const MAX_ROWS = { succeeded: 14, failed: 8, output: 12 }
 
+/** If a run has no more rows than this, the report shows them all, even the routine ones. */
+const FEW_ROWS = 8
+
 /** Returns a function that places the calls and the output of a run, which it must be given in order. */
 export function createCallPlacer(run: RunView): (row: ClientRow) => PlacedCall | undefined {
   const times = run.world.effects.all.flatMap(({ action, at, endedAt }) =>
@@ -69,6 +73,9 @@ export function selectCalls<R extends { readonly actor: string; readonly call?: 
   rows: readonly R[],
   lastOf: (row: R) => SimTime,
 ): readonly R[] {
+  const all = rows.filter(({ call }) => call !== undefined)
+  if (all.length <= FEW_ROWS) return all
+  const lastWrites = new Map<string, R>()
   const series = new Map<string, { row: R; call: PlacedCall; toStart: number }[]>()
   /** For each host, the number of its successful calls since its last failed write. */
   const sinceFailedWrite = new Map<string, number>()
@@ -82,6 +89,7 @@ export function selectCalls<R extends { readonly actor: string; readonly call?: 
     const toWrite = hasSucceeded ? (sinceFailedWrite.get(actor) ?? Infinity) : Infinity
     // The start of the run is no boundary.
     own.push({ row, call, toStart: Math.min(call.period === 0 ? Infinity : own.length, toWrite) })
+    if (hasSucceeded && call.isWrite) lastWrites.set(actor, row)
     if (hasSucceeded) sinceFailedWrite.set(actor, toWrite + 1)
     else if (call.isWrite) sinceFailedWrite.set(actor, 0)
   }
@@ -90,7 +98,10 @@ export function selectCalls<R extends { readonly actor: string; readonly call?: 
       own
         .toReversed()
         .sort((a, b) => lastOf(b.row) - lastOf(a.row))
-        .map((one, toEnd) => ({ ...one, distance: Math.min(one.toStart, toEnd) })),
+        .map((one, toEnd) => {
+          const isLastWrite = lastWrites.get(one.row.actor) === one.row
+          return { ...one, distance: isLastWrite ? 0 : Math.min(one.toStart, toEnd) }
+        }),
     )
     .sort(
       (a, b) =>

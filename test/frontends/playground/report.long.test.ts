@@ -128,7 +128,7 @@ describe('a failed test of an application', () => {
       const main = async () => {
         const etcd = connect(world)
         for (let id = 1; id <= 10; id += 1) {
-          await etcd.get('a')
+          for (const key of ['a', 'b', 'c', 'd']) await etcd.get(key)
           await etcd.leaseClient.leaseRevoke({ ID: id }).catch(String)
           await sleep(300)
         }
@@ -138,7 +138,7 @@ describe('a failed test of an application', () => {
     })
     const shown = listShown(failed)
 
-    expect(shown.match(/KV\/Range.* times/g)).toHaveLength(2)
+    expect(shown.match(/KV\/Range \{key: "a".* times/g)).toHaveLength(2)
     expect(shown).toMatch(/lease not found.*fault pause/s)
     expect(shown).not.toMatch(/fault pause.*lease not found/s)
   })
@@ -164,11 +164,44 @@ describe('a failed test of an application', () => {
     expect(shown).not.toMatch(/sent 15|created: true/)
   })
 
+  test('shows the last write, however many reads follow', async () => {
+    const failed = await playFailedTest('report-last-write', ['shop'], async (world) => {
+      const main = async () => {
+        const etcd = connect(world)
+        await etcd.put('config').value('wrong')
+        for (let key = 0; key < 20; key += 1) await etcd.get(`key-${key}`)
+        etcd.close()
+      }
+      await world.runApp(main, { on: 'shop' })
+    })
+
+    expect(listShown(failed)).toContain('KV/Put {key: "config", value: "wrong"}')
+  })
+
+  test('shows even the routine calls if there are few', async () => {
+    const failed = await playFailedTest('report-few', ['shop'], async (world) => {
+      const main = async () => {
+        const etcd = connect(world)
+        const lease = etcd.lease(30)
+        const put = etcd.put('a').lease(await lease.grant())
+        await etcd.if('a', 'Create', '==', 0).then(put).commit()
+        await lease.revoke()
+        etcd.close()
+      }
+      await world.runApp(main, { on: 'shop' })
+    })
+
+    expect(listShown(failed)).toMatch(/then put "a" \(leased\).*LeaseRevoke/s)
+  })
+
   test('decodes the keys and values of the JSON gateway', async () => {
     const failed = await playFailedTest('report-gateway', ['shop'], async (world) => {
       const put = { key: btoa('a'), value: btoa('x'.repeat(500)) }
       const body = JSON.stringify({
-        compare: [{ key: btoa('k'.repeat(500)), target: 'VALUE', value: btoa('old') }],
+        compare: [
+          { key: btoa('k'.repeat(500)), target: 'VALUE', value: btoa('old') },
+          { key: btoa('a'), result: 'GREATER', version: 5 },
+        ],
         success: [{ request_put: put }],
         failure: [{ request_delete_range: { key: btoa('b') } }],
       })
@@ -179,7 +212,7 @@ describe('a failed test of an application', () => {
     })
 
     expect(listShown(failed)).toMatch(
-      /if value\("k+…"\) = "old" then put "a" = "x+…" else delete "b": 200 \{succeeded: false/,
+      /if value\("k+ … k+"\) = "old" and version\("a"\) > 5 then put "a" = "x+ … x+" else delete "b": 200 \{succeeded: false/,
     )
   })
 })

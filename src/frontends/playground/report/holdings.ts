@@ -1,7 +1,8 @@
 // Which keys the host of an application holds: those that are attached to a lease that it was granted.
 //
 // A lock or an election may be a queue, in which every contender has such a key and only the oldest one
-// holds. etcd does not mark a queue. It shows in the requests, which order a range of keys by creation.
+// holds. etcd does not mark a queue. It shows in the requests, which ask for the first or the last
+// key of a range in the order of creation.
 
 import type { ApplicationLogRow } from '../../../analysis/render/walk/application-rows.ts'
 import { decodeUtf8 } from '../../../base/text/utf8.ts'
@@ -107,7 +108,7 @@ const toServerQueue = (name: string | undefined): readonly Queue[] =>
   name === undefined ? [] : [{ from: `${decodeUtf8(name)}/`, to: `${decodeUtf8(name)}0` }]
 
 function toClientQueue(range: Message<'RangeRequest'> | undefined): readonly Queue[] {
-  if (!range?.rangeEnd) return []
+  if (!range?.rangeEnd || Number(range.limit) !== 1) return []
   const isByCreation = nameEnums('RangeRequest', range).sortTarget === 'CREATE'
   return isByCreation ? [{ from: decodeUtf8(range.key), to: decodeUtf8(range.rangeEnd) }] : []
 }

@@ -15,6 +15,9 @@ const MAX_REQUEST_LENGTH = 120
 /** Matches the `header` field of a JSON gateway response, which would fill a whole timeline row. */
 const JSON_HEADER = /"header":\s*\{[^{}]*\},?/g
 
+/** Matches the code in an error of the v2 API or of the JSON gateway. */
+const ERROR_CODE = /"(?:errorCode|code)":(\d+)/
+
 /** Returns true for the path of a v3 method whose response is a stream. */
 export function isStreamingRpc(path: string): boolean {
   const rpc = grpcMethodOf({ path })
@@ -122,7 +125,7 @@ export function describeResponse(
     const read = status < 400 ? readGatewayBody(call, 1, body) : undefined
     if (read) return { text: `${status} ${read.text}`, ...readGrant(read.rpc, read.message) }
     const text = `${status} ${shorten(body.replace(JSON_HEADER, ''))}`
-    return status < 400 ? { text } : { text, error: `status ${status}` }
+    return status < 400 ? { text } : { text, error: `${status} ${ERROR_CODE.exec(body)?.[1]}` }
   }
   const { messages, failure } = parseV3Response(rpc, grpc)
   if (failure !== undefined)

@@ -1,10 +1,11 @@
 // Formats the messages of the v3 API for the rows of an application's calls.
 
+import { truncateError } from '../../../base/text/truncate.ts'
 import { nameEnums } from '../../../etcd/api/message-forms.ts'
 import type { MessageName } from '../../../etcd/api/schema.ts'
 
-/** Each key and value is shortened by itself, so that a long one cannot hide the fields after it. */
-const MAX_STRING_LENGTH = 60
+/** A longer key or value loses its middle, so that it can hide neither its end nor the fields after it. */
+const MAX_STRING_LENGTH = 80
 const MAX_ITEMS = 5
 const OMITTED_FIELDS: ReadonlySet<string> = new Set(['header', 'password', 'token'])
 /** In any other field, "0" is a 64-bit zero. */
@@ -51,7 +52,7 @@ const OPERANDS: Partial<Record<string, string>> = {
 }
 
 function formatComparison(comparison: Fields): string {
-  const target = String(comparison.target ?? 'VERSION')
+  const target = String(comparison.target || 'VERSION')
   const field = OPERANDS[target]
   const operand = field ? (comparison[field] ?? 0) : formatValue(comparison.value ?? '')
   const operator = OPERATORS[String(comparison.result)] ?? '='
@@ -68,8 +69,10 @@ function formatOperation({ requestPut, requestRange, requestDeleteRange, request
 const formatRange = ({ key = '', rangeEnd }: Fields): string =>
   rangeEnd ? `${formatValue(key)} to ${formatValue(rangeEnd)}` : formatValue(key)
 
-const formatPair = ({ key = '', value }: Fields): string =>
-  value ? `${formatValue(key)} = ${formatValue(value)}` : formatValue(key)
+function formatPair({ key = '', value, lease = '0' }: Fields): string {
+  const pair = value ? `${formatValue(key)} = ${formatValue(value)}` : formatValue(key)
+  return lease === '0' ? pair : `${pair} (leased)`
+}
 
 function formatList<T>(items: readonly T[], format: (item: T) => string, separator = ', '): string {
   const more = items.length > MAX_ITEMS ? [`${items.length - MAX_ITEMS} more`] : []
@@ -81,10 +84,7 @@ const KEY_VALUE_FIELDS: ReadonlySet<string> = new Set(['kv', 'kvs', 'prevKv', 'p
 
 /** @param field The name of the field that has the value. */
 function formatValue(value: unknown, field = ''): string {
-  if (typeof value === 'string') {
-    const isLong = value.length > MAX_STRING_LENGTH
-    return JSON.stringify(isLong ? `${value.slice(0, MAX_STRING_LENGTH)}…` : value)
-  }
+  if (typeof value === 'string') return JSON.stringify(truncateError(value, MAX_STRING_LENGTH))
   if (typeof value !== 'object' || value === null) return String(value)
   if (Array.isArray(value)) return `[${formatList(value, (item) => formatValue(item, field))}]`
   const fields: Fields = { ...value }

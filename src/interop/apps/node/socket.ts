@@ -261,7 +261,7 @@ export class SocketBackend implements Handle {
       : createSystemError(code, 'read', '')
     if (this.tcp?.isServer === false) {
       const text = `connection to ${host}: ${error.message}`
-      const call = toConnectionFacts(code, `${host} ${code}`)
+      const call = toConnectionFacts(text, `${host} ${code}`)
       process.runtime.timeline.add('failed', process.host, text, { call })
     }
     socket.destroy(error)
