@@ -151,18 +151,10 @@ export const toRunFailures = (
  * @param endedAt The end of the run, which is used if the expectation was still pending.
  */
 export function describeExpectationFailure(
-  {
-    expectation,
-    actual,
-    expected,
-    received,
-    observed,
-    at,
-    data,
-    overrunEndedAt,
-  }: ExpectationResult,
+  result: ExpectationResult,
   endedAt: SimTime,
 ): FailureFacts {
+  const { expectation, actual, expected, received, observed, at, data, overrunEndedAt } = result
   const { text, location, assertions } = expectation
   return {
     kind: 'expectation',
