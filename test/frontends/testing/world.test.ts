@@ -106,7 +106,7 @@ describe('a failed test saves', () => {
       }),
     )
 
-    expect(message).toContain(': 200 {"ID":"26","TTL":"5"}')
+    expect(message).toContain(': 200 {id: "26", ttl: 5}')
     expect(message.match(/(key|lease) \S+ expire.*/g)?.sort(), message).toEqual([
       expect.stringMatching(/^key \/b\b/),
       'lease 26 expires, with the key a',
