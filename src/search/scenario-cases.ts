@@ -52,6 +52,7 @@ import {
   startSteps,
   toMicros,
 } from './faults/space.ts'
+import { findBootstrapEnd } from './service-end.ts'
 import { drawDiscoveryFaults } from './strategies/discovery.ts'
 import {
   type FaultAtStep,
@@ -219,16 +220,21 @@ export class FaultCases implements Cases {
     )
     const cluster = profileCluster(simulation, { origin: 0, end: Math.min(end, stop?.t ?? end) })
     const { faults = {} } = this.options
-    // An earlier fault could keep the cluster from coming up, and so the properties from applying.
-    const upAt = ms(100) * Math.ceil((simulation.properties.startedAt ?? 0) / ms(100))
-    const after = formatDuration(Math.min(upAt, readTimes(faults).withinUs)) as Duration
+    // An earlier fault could keep the cluster from coming up before its service ends, or its properties apply.
+    const bootstrapEnd =
+      faults.after === undefined ? findBootstrapEnd(simulation, cluster) : undefined
+    const neededAt = Math.max(simulation.properties.startedAt ?? 0, bootstrapEnd ?? 0)
+    const upAt = ms(100) * Math.ceil(neededAt / ms(100))
+    const { withinUs } = readTimes(faults)
+    const after = formatDuration(Math.min(upAt, withinUs)) as Duration
     const options = {
       ...faults,
       ...(upAt > 0 && { after: faults.after ?? after }),
       etcdVersion: simulation.scenario.etcdVersion,
     }
     const clients = { profile: profileScenario(simulation), isRealTime: false }
-    return createFaultSpace(cluster.machines, options, clients, cluster, 'scenario')
+    const space = createFaultSpace(cluster.machines, options, clients, cluster, 'scenario')
+    return { ...space, sparesBootstrap: bootstrapEnd !== undefined && bootstrapEnd <= withinUs }
   }
 
   private addClients(faults: readonly Step[]): readonly Step[] {

@@ -242,7 +242,7 @@ export class SearchTally {
 
   /** Under `strict`, a search must run every step, apply every check, and set off no known bug by a step. */
   private listStrictProblems(): readonly string[] {
-    const omitted = this.untested.filter(({ kind }) => kind !== 'requests')
+    const omitted = this.untested.filter(({ kind }) => kind === 'ended-early' || kind === 'check')
     const caused = this.exemptions.filter((one) => one.kind === 'set-aside' && one.step)
     const reasons = [...formatUntested(omitted), ...caused.map((one) => `${formatRuns(one)}.`)]
     return this.gaps.isStrict

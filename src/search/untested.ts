@@ -32,6 +32,13 @@ export type Untested =
       /** The number of runs. */
       readonly runs: number
     }
+  /** Runs of a scenario that ends its discovery service, whose faults started after the bootstrap. */
+  | {
+      /** The bootstrap had no faults. */
+      readonly kind: 'bootstrap'
+      /** The number of runs. */
+      readonly runs: number
+    }
   /** Runs to which a check did not apply. */
   | {
       /** A check was dropped. */
@@ -80,13 +87,14 @@ export function findGaps(
     readonly skippedStep?: number | null | undefined
   },
   baseline: Traffic,
-  space: Pick<FaultSpace, 'options' | 'specs'> | undefined,
+  space: Pick<FaultSpace, 'options' | 'specs' | 'sparesBootstrap'> | undefined,
 ): RunGaps {
   const { simulation, droppedChecks, skippedStep: step } = run
   const omissions: Omission[] = droppedChecks.map((check) => ({ kind: 'check', check, runs: 1 }))
   // A generated scenario has no steps of a user.
   if (simulation.scenario.fuzz) return { requests: [], omissions, isStrict: false }
   if (step !== undefined) omissions.push({ kind: 'ended-early', step, runs: 1 })
+  if (space?.sparesBootstrap) omissions.push({ kind: 'bootstrap', runs: 1 })
   const outcomes = summarizeOutcomes(run)
   const requests = [...summarizeOutcomes(baseline)].map(([name, usual]) => {
     const { errors, longestUs, streams } = outcomes.get(name) ?? usual
@@ -189,6 +197,8 @@ function describe(untested: Omission): string {
       const step = untested.step === null ? '' : `, before step ${untested.step}`
       return `${formatCount(untested.runs, 'run')} ended early${step}.`
     }
+    case 'bootstrap':
+      return `${formatCount(untested.runs, 'run')} had no fault during the bootstrap, because the scenario ends its discovery service.`
     case 'check':
       return `${formatCount(untested.runs, 'run')} did not have to ${untested.check === 'linearizable' ? 'be' : 'satisfy'} ${untested.check}.`
   }

@@ -61,8 +61,8 @@ export interface ClientHistory {
   /** If false, every read is held to the rules of a quorum read. Default: true. */
   readonly allowsStaleReads?: boolean
   /**
-   * The times of leader elections and faults, in microseconds. If set, TTLs are checked: a key must
-   * not expire early, and must be gone 1.5 s after its TTL unless an election or fault intervened.
+   * The times of leader elections, faults and returns of members, in microseconds. If set, TTLs are
+   * checked: a key must not expire early, and must be gone 1.5 s after its TTL unless one of those intervened.
    * Absent if the members' clocks cannot be trusted.
    */
   readonly disturbances?: readonly SimTime[]
@@ -77,6 +77,7 @@ export const V2_HISTORY_KINDS: ReadonlySet<string> = new Set([
   'store.expired',
   'cluster.created',
   'raft.became-leader',
+  'server.listening',
   'action.applied',
   'fault.healed',
 ])
@@ -113,6 +114,8 @@ export function clientHistory(trace: Iterable<TraceRecord>): ClientHistory {
       case 'cluster.created':
         isV04 = true
         break
+      // The return of a member can restore the quorum without an election.
+      case 'server.listening':
       case 'raft.became-leader':
         disturbances.push(t)
         break

@@ -79,6 +79,8 @@ export function openScenario(
 }
 
 function delayFaults(faults: FaultOptions, delayUs: Micros): FaultOptions {
+  // An `after` that the user has not written would keep the search from choosing its own.
+  if (delayUs === 0) return faults
   const { afterUs, withinUs } = readTimes(faults)
   const shift = (timeUs: Micros) => formatDuration(delayUs + timeUs) as Duration
   return {

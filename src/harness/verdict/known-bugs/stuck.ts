@@ -356,7 +356,7 @@ function findJoinersWithSilentPeer(run: RunView): readonly Victim[] {
 
 /**
  * A former leader shuts down while its version monitor waits for a peer that is frozen, or has
- * been cut off since the connection was opened.
+ * been cut off since the connection was opened, or is still in discovery.
  *
  * Source: etcd v3.5.30, etcdserver/server.go, run and monitorVersions; measured.
  */
@@ -365,7 +365,20 @@ function findMembersStuckInShutdown(run: RunView): readonly Victim[] {
   // The peer may have been removed since it was asked.
   const peers = [...members, ...Object.keys(removed)]
   const waiting = run.members().filter(({ view }) => view.shutdown === 'awaits-version')
-  return waiting.flatMap(({ machine }) => findSilentPeer(run, machine, peers))
+  return waiting.flatMap((member) => [
+    ...findSilentPeer(run, member.machine, peers),
+    ...findDiscoveringPeer(run, member),
+  ])
+}
+
+/** A peer binds its port before discovery, and answers a request for its version only afterwards. */
+function findDiscoveringPeer(run: RunView, { machine, view }: RunningMember): readonly Victim[] {
+  const { exchanges, hosts } = run.world.network
+  const exchange = view.versionRequest && exchanges.get(view.versionRequest)
+  const peer = exchange ? hosts[exchange.connection.serverHost]?.name : undefined
+  const asked = run.members().find((one) => one.machine === peer && one.view.role === 'discovering')
+  const start = asked && recordsOf(run, 'etcd.started', asked.machine).at(-1)
+  return start ? [toVictim(start, machine)] : []
 }
 
 /**
