@@ -175,9 +175,15 @@ Membership and bootstrap:
     evidence: source
   promotion-at-leader-change:
     direction: stricter
-    when: A follower forwards `member promote` while the leader is unreachable
+    when: A follower gets a promotion on its peer port while the leader is unreachable
     etcd: Retries for 7 s, and so can reach the next leader
     simulator: Tries each URL of the known leader once
+    evidence: source
+  promotion-retries:
+    direction: stricter
+    when: A follower forwards a client's `member promote`, and the request keeps failing
+    etcd: Repeats it without a pause for 7 s
+    simulator: Repeats it three times without a pause, and then once per heartbeat interval
     evidence: source
   join-with-removed-id:
     direction: stricter

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { runScenario, scenario } from '../../../../src/index.ts'
 import { MACHINES, SmallCluster } from '../../../property/etcd-34-cluster.ts'
 
 test("returns the leader's promotion error from every member", () => {
@@ -24,4 +25,27 @@ test("returns the leader's promotion error from every member", () => {
     [412, 'membership: can only promote a learner member\n'],
   ]
   expect(responses).toEqual(MACHINES.map(() => expected))
+})
+
+test('a follower repeats a promotion at once if its connection to the leader has broken', () => {
+  const moveLeader = { etcdctl: 'move-leader $m1' }
+  const promote = { etcdctl: { run: 'member promote $m3', to: 'm2' }, 'allow-failure': true }
+  const output = { contains: 'can only promote a learner member' }
+  const run = runScenario(
+    scenario({
+      cluster: { size: 3, flags: ['--heartbeat-interval=200'] },
+      seed: '2',
+      steps: [
+        { at: '10s', ...moveLeader },
+        { at: '11s', ...promote },
+        { at: '12s', crash: 'm1', duration: '2s' },
+        { at: '30s', ...moveLeader },
+        { at: '31s', ...promote, as: 'again' },
+      ],
+      expect: [{ at: '31.1s', response: 'again', output }],
+      duration: '32s',
+    }),
+  )
+
+  expect(run.verdict.kind).toBe('passed')
 })

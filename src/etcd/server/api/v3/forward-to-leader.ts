@@ -41,7 +41,7 @@ export function forwardToLeader(
 ): void {
   const deadlineUs = system.monotonic() + requestTimeoutUs(server)
   const { revision } = server.backend.keys
-  const initial = { urls: [], urlIndex: 0, status: 0, body: '' }
+  const initial = { immediateRetries: 0, urls: [], urlIndex: 0, status: 0, body: '' }
   const forwarded = { ...request, revision, deadlineUs, ...initial }
   const isBehind =
     request.kind === 'promote' &&
@@ -222,9 +222,15 @@ export function isForwardedInput({ calls }: ApiMember, input: ProgramInput): boo
 }
 
 /**
- * Handles the leader's response. On failure, tries the leader's next URL and then schedules a
- * retry.
+ * etcd repeats a failed promotion without a pause, so a connection from before the leader's restart
+ * costs it only a round trip. A failure that lasts would take thousands of requests, so the simulator
+ * pauses after this many. See `promotion-retries` in docs/fidelity.md.
+ *
+ * Source: etcd v3.4.23 to v3.7.1, etcdserver/server.go, PromoteMember.
  */
+const MAX_IMMEDIATE_RETRIES = 3
+
+/** Handles the leader's response. On failure, tries the leader's next URL, and then starts over. */
 export function handleForwardedInput(server: ApiMember, input: ProgramInput, system: System): void {
   if (input.kind !== 'response' && input.kind !== 'failed') return
   const forwarded = server.calls.forwarded.get(input.exchange)
@@ -233,8 +239,17 @@ export function handleForwardedInput(server: ApiMember, input: ProgramInput, sys
   if (input.kind === 'response' && relayResponse(server, forwarded, input, system)) return
   const urlIndex = forwarded.urlIndex + 1
   if (urlIndex < forwarded.urls.length) sendToLeader(server, { ...forwarded, urlIndex }, system)
-  else scheduleRetry(server, forwarded, system)
+  else if (retriesImmediately(forwarded, system)) {
+    const immediateRetries = forwarded.immediateRetries + 1
+    attemptForward(server, { ...forwarded, immediateRetries }, system)
+  } else scheduleRetry(server, forwarded, system)
 }
+
+const retriesImmediately = (
+  { kind, immediateRetries, deadlineUs }: ForwardedRequest,
+  system: System,
+): boolean =>
+  kind === 'promote' && immediateRetries < MAX_IMMEDIATE_RETRIES && system.monotonic() < deadlineUs
 
 /**
  * Queues a retry after the presumed leader turned out to be unreachable or no longer the leader.

@@ -64,6 +64,8 @@ export interface ForwardedRequest {
   readonly isCheckingLeadership?: boolean
   /** True once an attempt has failed. */
   readonly isRetry?: boolean
+  /** How often the request has been sent again without a pause. */
+  readonly immediateRetries: number
   /** The leader's peer URLs, tried in order. */
   readonly urls: readonly string[]
   readonly urlIndex: number
