@@ -60,12 +60,17 @@ const listCrashPoints = ({ etcdVersion, kinds }: FuzzOptions): readonly string[]
 
 /** Lists each disk step at which a fault was injected, with the next use of that machine's files. */
 function listRecoveries(trace: Run['trace']): readonly string[] {
-  const records = [...trace.of(new Set(['disk.step', 'etcd.configured', 'snapshot.restored']))]
-  return records.flatMap(({ machine, event }, index) => {
-    const next = records.slice(index + 1).find((one) => one.machine === machine)?.event
-    if (event.kind !== 'disk.step' || next === undefined || next.kind === 'disk.step') return []
-    if (next.kind !== 'etcd.configured') return `${event.step}+restore`
-    return `${event.step}+${next.traits.includes('force-new-cluster') ? 'forced-start' : 'restart'}`
+  const records = trace.unrepeated(new Set(['disk.step', 'etcd.configured', 'snapshot.restored']))
+  const interrupted = new Map<string | null, string>()
+  return [...records].flatMap(({ machine, event }) => {
+    const step = interrupted.get(machine)
+    if (event.kind === 'disk.step') {
+      interrupted.set(machine, event.step)
+      return []
+    }
+    if (!interrupted.delete(machine)) return []
+    if (event.kind !== 'etcd.configured') return `${step}+restore`
+    return `${step}+${event.traits.includes('force-new-cluster') ? 'forced-start' : 'restart'}`
   })
 }
 
@@ -84,7 +89,10 @@ export function listCoveragePoints(options: FuzzOptions): readonly string[] {
   ].filter((name) => hasV3Discovery || name !== 'discovery.watch-canceled')
 }
 
-/** Returns the coverage points that a fuzz run reached, sorted. Empty for other scenarios. */
+/**
+ * Returns the coverage points that a fuzz run reached, sorted. Empty for other scenarios.
+ * Fast-forwarded events reach no new point and are skipped: a week of failing starts has millions.
+ */
 export function collectCoverage({ scenario, trace }: Run): readonly string[] {
   if (scenario.fuzz === undefined) return []
   const reached = new Set(listRecoveries(trace))
@@ -93,7 +101,7 @@ export function collectCoverage({ scenario, trace }: Run): readonly string[] {
     if (hasFailed) reached.add(`${name} failed`)
     if (isCommitted && !isAnswered) reached.add(`${name} unacknowledged`)
   }
-  for (const { machine, event } of trace.of(COVERED_KINDS)) {
+  for (const { machine, event } of trace.unrepeated(COVERED_KINDS)) {
     if (event.kind === 'action.applied') {
       if (event.action.kind !== 'trigger') reached.add(`fault ${getStepType(event.action)}`)
     } else if (isDiscoveryHost(machine)) continue

@@ -87,10 +87,12 @@ export function runGeneratedBaseline(
   if (end !== undefined) {
     // A request that is sent at the very end would be reported as pending.
     const cut = edit(document, endAt(document.input, end, end - 1))
-    // A violation, or the end of the budget, may come in the middle of the last step.
+    // A violation, or the end of the budget, may come in the middle of any step of the last time.
     const times = cut.input.steps?.map(({ at }) => toMicros(at)) ?? []
-    const last = listWrongPredictions().includes(end) ? -1 : times.lastIndexOf(Math.max(...times))
-    const interrupted = last < 0 ? [] : [set(['steps', last, 'allow-failure'], true)]
+    const lastAt = listWrongPredictions().includes(end) ? undefined : Math.max(...times)
+    const interrupted = times.flatMap((at, index) =>
+      at === lastAt ? [set(['steps', index, 'allow-failure'], true)] : [],
+    )
     return runGeneratedBaseline(edit(cut, interrupted), extensions)
   }
   simulation.runToEnd()

@@ -1,12 +1,12 @@
 // Faults at disk steps: in both strategies, and in the generated scenarios of crash recovery.
 
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { Random } from '../../src/base/random.ts'
 import { listDiskSteps } from '../../src/etcd/server/profile.ts'
 import { recordsOf } from '../../src/harness/engine/run-view.ts'
 import { Simulation } from '../../src/harness/engine/simulation.ts'
 import type { Step } from '../../src/harness/scenario/schema.ts'
-import { scenario } from '../../src/index.ts'
+import { runScenario, scenario } from '../../src/index.ts'
 import { RECOVERIES } from '../../src/search/clusters/crash-recovery.ts'
 import { generateScenario } from '../../src/search/clusters/generate.ts'
 import { collectCoverage, listCoveragePoints } from '../../src/search/coverage.ts'
@@ -79,4 +79,25 @@ test('the coverage has a point for each step with each recovery', () => {
   expect(listCoveragePoints(fuzz).filter(isPair)).toHaveLength(78)
   expect(listCoveragePoints({ etcdVersion: '3.6' }).filter(isPair)).toEqual([])
   expect(new Set(reached.map((pair) => pair.split('+')[1]))).toEqual(new Set(RECOVERIES))
+})
+
+test('appends are split, except in a scenario that interrupts a first start', () => {
+  const fuzz = { etcdVersion: '3.5', kinds: ['crash-recovery'] } as const
+  const steps = Array.from({ length: 300 }, (_, seed) => generateScenario(fuzz, `${seed}`).input)
+    .filter(({ limits }) => limits?.['message-bytes'] !== undefined)
+    .flatMap((input) => input.steps ?? [])
+    .flatMap(({ when }) => Object(when).step ?? [])
+
+  expect(steps).toContain('snapshot-file')
+  expect(steps).not.toContain('create-wal')
+})
+
+test('the coverage does not read the restarts that were fast-forwarded', () => {
+  const cluster = { size: 1, flags: ['--no-such-flag'] }
+  const run = runScenario(scenario({ cluster, 'allow-etcd-failure': true, duration: '8d' }))
+  const generated = { ...run, scenario: { ...run.scenario, fuzz: { etcdVersion: '3.6' } } } as const
+  const readAll = vi.spyOn(run.trace, 'of')
+
+  expect(collectCoverage(generated)).toEqual([])
+  expect(readAll).not.toHaveBeenCalled()
 })

@@ -163,13 +163,14 @@ duration: 8d10s`
   },
 )
 
-longTest('a step that the budget of events interrupts does not fail a generated scenario', () => {
+longTest('no step that the budget of events interrupts fails a generated scenario', () => {
   const text = `
 cluster: { size: 3, spares: 1 }
 steps:
   - { at: 10s, packet-loss: { from: m1, to: m2, rate: 1% } }
   - { at: 11s, partition: [[m4], [m1, m2, m3]] }
   - { at: 12s, join: { machine: m4, timeout: 9d } }
+  - { at: 12s, select: { role: leader, as: first } }
   - { at: 8d, audit: true }
 duration: 8d10s`
   const document = documentFromText(text, { file: 'c.yaml', read: () => undefined })

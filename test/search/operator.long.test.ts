@@ -3,26 +3,29 @@
 import { expect, test, vi } from 'vitest'
 import { assertDefined } from '../../src/base/assert.ts'
 import { Random } from '../../src/base/random.ts'
+import type { EtcdVersion } from '../../src/base/version.ts'
 import { recordsOf } from '../../src/harness/engine/run-view.ts'
-import { Simulation, scenario } from '../../src/index.ts'
+import { runScenario, Simulation, scenario } from '../../src/index.ts'
 import { EvenChoices } from '../../src/search/clusters/even-choices.ts'
-import { type Command, formatSeconds, Life } from '../../src/search/clusters/lifecycle/life.ts'
+import { INCIDENTS_04 } from '../../src/search/clusters/lifecycle/etcd-04.ts'
+import { type Command, DAY, formatSeconds, Life } from '../../src/search/clusters/lifecycle/life.ts'
 import { restart } from '../../src/search/clusters/lifecycle/lifecycle.ts'
 import {
   add,
+  forceNewCluster,
   remove,
   start,
   startFormerMember,
   stop,
   update,
 } from '../../src/search/clusters/lifecycle/operator.ts'
-import { drawSetup } from '../../src/search/clusters/lifecycle/setup.ts'
+import { drawSetup, type Setup } from '../../src/search/clusters/lifecycle/setup.ts'
 
-/** Returns the life of a single member, whose operator takes every chance and each first choice. */
-function createLife() {
+/** Returns a life, by default of a single member, whose operator takes every chance and each first choice. */
+function createLife(setup: Partial<Setup> = {}, version: EtcdVersion = '3.4') {
   const random = new Random('1')
   const life = new Life(random, {
-    ...drawSetup(random, new EvenChoices('1'), '3.4'),
+    ...drawSetup(random, new EvenChoices('1'), version),
     size: 1,
     flags: [],
     peerScheme: 'http',
@@ -31,6 +34,7 @@ function createLife() {
     hasV2Api: false,
     isStrict: false,
     snapshotCount: undefined,
+    ...setup,
   })
   vi.spyOn(random, 'chance').mockReturnValue(true)
   vi.spyOn(random, 'pick').mockImplementation(([first]) => first)
@@ -46,8 +50,8 @@ function createLife() {
   }
   const toScenario = () =>
     scenario({
-      'etcd-version': '3.4',
-      cluster: { size: 1, spares: 1 },
+      'etcd-version': version,
+      cluster: { size: life.setup.size, spares: 1 },
       steps: life.steps,
       duration: formatSeconds(life.now + 10),
     })
@@ -94,5 +98,70 @@ test.each([
     simulation.runToEnd()
 
     expect(recordsOf(simulation, 'machine.powered-off', 'm1')).toHaveLength(1)
+  },
+)
+
+test('the last member serves after a power loss that follows the removal of the other one', () => {
+  const { life, take, toScenario } = createLife({ size: 2 }, '3.6')
+  // A new leader would append an entry by itself.
+  life.do({ etcdctl: 'move-leader $m1' }, 1)
+  take(remove, 'm2')
+  life.do({ crash: 'm1', duration: '2s' }, 15)
+  life.settle()
+
+  expect(runScenario(toScenario()).verdict.kind).toBe('passed')
+})
+
+test('a removal that leaves the quorum as it is gets no write, so that a restart can test it', () => {
+  const { life, take } = createLife({ size: 3 })
+  take(remove, 'm3')
+
+  expect(life.steps.filter(({ put }) => put)).toEqual([])
+})
+
+test.each([
+  ['has applied its removal', '1ms', 2],
+  ['has not applied its removal', '80s', 1],
+])('the return of a former member depends on whether a forced one %s', (_, by, starts) => {
+  const { life, take, toScenario } = createLife({ size: 2 }, '3.6')
+  life.do({ 'slow-disk': { machine: 'm1', file: 'database', by }, duration: '80s' }, 1)
+  for (const key of ['/a', '/b']) life.do({ put: { key, value: 'v', to: 'm2' } }, 2)
+  take(forceNewCluster)
+  take(startFormerMember)
+  const simulation = Simulation.start(toScenario())
+  simulation.runToEnd()
+
+  expect(recordsOf(simulation, 'machine.powered-on', 'm2')).toHaveLength(starts)
+  expect(simulation.violations()).toEqual([])
+})
+
+test('a proxy gets a second for a member that has lost its disk and has been removed', () => {
+  const { life, memberOn, take } = createLife({ size: 3, proxyMode: 'on' })
+  life.proxy = { machine: life.newMachine(), contacts: life.members }
+  memberOn('m3').state = 'wiped'
+  take(remove, 'm3')
+  life.settle()
+
+  expect(life.steps.at(-1)).toMatchObject({ curl: { method: 'DELETE', timeout: '2s' } })
+})
+
+test.each([
+  ['several members', 'early', 0, 2],
+  ['one member', 'late', 8 * DAY, 0],
+])(
+  'on etcd 0.4, the operator restarts %s at a time if one has joined %s',
+  (_, __, delay, count) => {
+    const restartsSeveral = (command: Command) => {
+      const { life, memberOn, take } = createLife({ size: 3, hasToken: true }, '0.4')
+      life.registeredUntil.set('m1', Infinity)
+      life.wait(delay)
+      life.addMember(life.newMachine())
+      if (command.applies?.(life) === false || command.isAbout?.(life, memberOn('m1')) === false)
+        return false
+      take(command)
+      return life.steps.some(({ stop, boot }) => [stop ?? boot].flat().length > 1)
+    }
+
+    expect([restart, ...INCIDENTS_04].filter(restartsSeveral)).toHaveLength(count)
   },
 )

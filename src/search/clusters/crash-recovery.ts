@@ -196,11 +196,16 @@ export function generateCrashRecovery(random: Random, choices: EvenChoices, vers
   const members = [...incident.members, machine].sort()
   incident.do({ crash: members, duration: '1s' }, BOOT + ELECTION)
   const hasShortLog = needsSnapshot || random.chance(50)
+  const { 'message-bytes': messageBytes, ...limits } = drawLimits(random) ?? {}
+  // A member with an empty log elects itself if it receives only the entry that adds it. etcd's real
+  // limit never separates that entry from those of the other initial members.
+  const splitsAppends = messageBytes !== undefined && name !== 'First start or join'
   const input: ScenarioInput = {
     'etcd-version': version,
     cluster: { size, spares: 2, flags: [`--snapshot-count=${incident.snapshotCount}`] },
     limits: {
-      ...drawLimits(random),
+      ...(splitsAppends && { 'message-bytes': messageBytes }),
+      ...limits,
       ...(hasShortLog && { 'catch-up-entries': 1, 'inflight-messages': 2 }),
     },
     'allow-etcd-failure': true,

@@ -244,7 +244,10 @@ function failToJoin(life: Life, machine: string, reason: string, error: string):
 /** A token never bootstraps again, whether the registrations of its cluster have expired or not. */
 const useStaleToken: Command = {
   applies: (life) =>
-    life.isWhole && life.setup.hasToken && [...life.registeredUntil.values()].includes(Infinity),
+    life.isWhole &&
+    life.canRestartAll &&
+    life.setup.hasToken &&
+    [...life.registeredUntil.values()].includes(Infinity),
   write(life) {
     const machine = life.newMachine()
     powerOff(life, ...life.running)

@@ -68,6 +68,9 @@ export const BOOT = 3
 /** The seconds in which a cluster elects a leader, also after split votes. */
 export const ELECTION = 10
 
+/** The seconds in which a cluster with a leader answers a request: a few round trips and writes to disk. */
+export const RESPONSE = 0.2
+
 /** The seconds within which the first half of a change ends. */
 const MAX_FIRST_HALF = 30
 
@@ -88,6 +91,8 @@ export class Life {
   /** The machine of etcd 0.4 that waits for a free place. With two, either could take it. */
   standby: string | undefined
   proxy: V2Proxy | undefined
+  /** True once a member has been started with `--force-new-cluster`. */
+  wasForced = false
   /** The keys that every running member must have. */
   data: Record<string, string> = {}
   /** When the running members were last found to agree. */
@@ -153,6 +158,14 @@ export class Life {
   get isWhole(): boolean {
     const hasOthers = this.standby !== undefined || this.formerMembers.some(({ isOn }) => isOn)
     return this.members.every(isServing) && !hasOthers
+  }
+
+  /**
+   * False if members that restart together could hit the known bug `told-it-was-removed` of etcd 0.4.
+   * They know only the members of their snapshots until a leader commits, and so not a late joiner.
+   */
+  get canRestartAll(): boolean {
+    return this.setup.hasV3Api || !this.listed.some((name) => this.joinedBySnapshot.has(name))
   }
 
   /** Returns true if the cluster has a quorum while this member is down. */
@@ -287,7 +300,7 @@ export class Life {
    * which it may not under faults.
    * @param success The event that shows that.
    */
-  begin(step: Step, success: EventPattern, length = 0.2): void {
+  begin(step: Step, success: EventPattern, length = RESPONSE): void {
     const at = this.now
     this.do(step, length)
     this.precondition = { at, when: success }
@@ -300,7 +313,7 @@ export class Life {
   }
 
   /** Adds a request, and expects its result after `length`. */
-  request(step: Step, result: Expectation, length = 0.2): void {
+  request(step: Step, result: Expectation, length = RESPONSE): void {
     const as = `request-${this.steps.length + 1}`
     this.do({ ...step, as }, length)
     this.expect({ response: as, ...result })
@@ -379,8 +392,9 @@ export class Life {
     const url = `${this.clientUrl(this.proxy.machine)}/v2/keys/missing`
     // A connection from before a member's power loss would fail the request.
     this.do({ 'reset-connections': this.proxy.machine, 'allow-failure': true }, 0.1)
-    // It tries the members in turn, and waits a second for each that is off.
-    const length = 1 + this.members.length - this.running.length + this.formerMembers.length
+    // It tries the members of its latest list in turn, and waits a second for each that is off. That
+    // list can be old, and so have any machine. The proxy's own machine counts for the response.
+    const length = this.machineCount - this.running.length
     const status = this.setup.proxyMode === 'readonly' ? 501 : 404
     const timeout = formatSeconds(length)
     this.request({ curl: { url, method: 'DELETE', timeout } }, { status }, length)

@@ -332,7 +332,8 @@ export const restart: Command = {
   write(life) {
     if (life.random.chance(65)) fillLog(life)
     const { random, setup, running, now: start } = life
-    const count = random.chance(70) ? running.length : random.between(1, running.length)
+    const maxCount = life.canRestartAll ? running.length : 1
+    const count = random.chance(70) ? maxCount : random.between(1, maxCount)
     // After a fallback, the data directory is that of both a member and a proxy, and unusable.
     const proxy =
       life.proxy && setup.proxyMode !== 'off' && random.chance(50) ? [life.proxy.machine] : []

@@ -15,12 +15,28 @@ import {
   type Life,
   type Member,
   NO_MACHINE,
+  RESPONSE,
 } from './life.ts'
 
 /** The seconds for which a peer must be connected before `--strict-reconfig-check` counts it, and a margin. */
 const CONNECTED = 6
 
+/** The seconds in which every running member applies a change that needs no election. */
+const APPLIED = 1
+
 const MAX_MEMBERS = 6
+
+/** The chance that the operator repeats a change of members. A repetition could hide a lost change, so most get none. */
+const REPEAT_PERCENT = 30
+
+/** The chance that the machine of a former member stays on. Later commands meet both cases equally often. */
+const STAYS_ON_PERCENT = 50
+
+/**
+ * The chances that a removal uses the v2 API, where there is one, and otherwise that it uses etcdctl
+ * instead of the step `remove-member`. Each of the three ways then gets about a third.
+ */
+const [REMOVE_BY_V2_PERCENT, REMOVE_BY_ETCDCTL_PERCENT] = [40, 60]
 
 const NOT_STARTED = 'not enough started members'
 const UNHEALTHY = 'unhealthy cluster'
@@ -55,9 +71,9 @@ export const formatAdd = (life: Life, machine: string, isLearner = false): strin
 /** The operator may repeat a change of members, as after a lost response. That must change nothing. */
 export function runEtcdctl(life: Life, command: string, to = life.anyServer()): void {
   const step = { etcdctl: { run: command, to } }
-  life.do(step, 0.2)
-  if (command.startsWith('member') && life.random.chance(30))
-    life.do({ ...step, 'allow-failure': true }, 0.2)
+  life.do(step, RESPONSE)
+  if (command.startsWith('member') && life.random.chance(REPEAT_PERCENT))
+    life.do({ ...step, 'allow-failure': true }, RESPONSE)
 }
 
 /**
@@ -283,24 +299,27 @@ export const remove: Command = {
     if (state === 'running') prepareCleanExit(life)
     const [start, to] = [life.now, life.anyServer(machine)]
     const url = `${life.clientUrl(to)}/v2/members/$${machine}`
-    const staysOn = state === 'running' && random.chance(50)
+    const staysOn = state === 'running' && random.chance(STAYS_ON_PERCENT)
+    const lowersQuorum = !member.isLearner && life.voters.length % 2 === 0
     // A machine is powered off only once the step has seen that its member is gone.
     if (state === 'running' && !staysOn)
       life.begin({ 'remove-member': machine }, { kind: 'member-change.finished', machine }, 0)
-    else if (setup.hasV2Api && random.chance(40))
+    else if (setup.hasV2Api && random.chance(REMOVE_BY_V2_PERCENT))
       life.request({ curl: { url, method: 'DELETE' } }, { status: 204 })
-    else if (random.chance(60)) runEtcdctl(life, `member remove $${machine}`, to)
+    else if (random.chance(REMOVE_BY_ETCDCTL_PERCENT))
+      runEtcdctl(life, `member remove $${machine}`, to)
     else life.do({ 'remove-member': machine })
     life.retire(member, staysOn)
-    if (state === 'running') member.mayElectItself = false
-    if (state !== 'running') {
-      life.wait(1)
-      return
-    }
-    life.wait(ELECTION)
-    life.expectSince(start, { event: { kind: 'process.exited', program: 'etcd', machine } })
-    // The power goes later by the time that the removal has taken.
-    if (!staysOn) life.do({ crash: machine }, BOOT)
+    if (state === 'running') {
+      member.mayElectItself = false
+      life.wait(ELECTION)
+      life.expectSince(start, { event: { kind: 'process.exited', program: 'etcd', machine } })
+      // The power goes later by the time that the removal has taken.
+      if (!staysOn) life.do({ crash: machine }, BOOT)
+    } else life.wait(APPLIED)
+    // The commit index reaches the WAL only with the next entry. Without a write, a power loss would
+    // make the others need the old quorum again: see the known bug `removed-before-commit-spread`.
+    if (lowersQuorum) life.settle()
   },
 }
 
@@ -315,6 +334,9 @@ export const startFormerMember: Command = {
   write(life) {
     const former = life.random.pick(life.formerMembers)
     const { machine, settled, mayElectItself } = former.member
+    // A forced member has rewritten its log, and sends that to a former member until it has applied
+    // the removal. It is the oldest member, and answers a read only after that.
+    if (life.wasForced && life.hasQuorum) life.beginWithEtcdctl('get /k1', life.serving[0])
     const start = life.now
     life.powerOn(machine, { boot: machine }, BOOT + ELECTION)
     const isRefused = life.members.some((one) => isServing(one) && settled?.members.includes(one))
@@ -322,7 +344,7 @@ export const startFormerMember: Command = {
       life.expectSince(start, { event: { kind: 'process.exited', program: 'etcd', machine } })
     if (!mayElectItself) life.expectNoneSince(start, { kind: 'server.listening', machine })
     // At the URL of a new member, it would give its old member list to the machines that join.
-    former.isOn = !life.listed.includes(machine) && life.random.chance(50)
+    former.isOn = !life.listed.includes(machine) && life.random.chance(STAYS_ON_PERCENT)
     if (!former.isOn) life.do({ crash: machine })
   },
 }
@@ -334,7 +356,7 @@ const moveLeader: Command = {
     const [key, ttl] = ['/leased', 5]
     const hasLease = life.random.chance(40)
     reconnect(life, true)
-    if (hasLease) life.do({ put: { key, value: 'v', ttl, to: machine } }, 0.2)
+    if (hasLease) life.do({ put: { key, value: 'v', ttl, to: machine } }, RESPONSE)
     for (const leader of hasLease ? [machine, life.anyServer(machine), machine] : [machine]) {
       runEtcdctl(life, `move-leader $${leader}`, 'leader')
       life.expect({ leader })
@@ -378,6 +400,7 @@ export const forceNewCluster: Command = {
     life.do({ crash: machine }, 1)
     life.do({ boot: { machine, flags: ['--force-new-cluster'] } }, BOOT + ELECTION)
     life.do({ reboot: { machine, flags: [] } }, BOOT + ELECTION)
+    life.wasForced = true
   },
 }
 
