@@ -2,7 +2,7 @@
 // commands on this machine.
 
 import { generateKeyPairSync } from 'node:crypto'
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -18,6 +18,7 @@ type Command = readonly [program: string, ...args: string[]]
 const WORKFLOWS = join(PACKAGE_FOLDER, 'docs/examples/sweep-github-actions')
 const OWN_WORKFLOW = join(PACKAGE_FOLDER, '.github/workflows/ci.yml')
 const MANIFESTS = join(PACKAGE_FOLDER, 'docs/examples/sweep-kubernetes')
+const SCENARIOS = join(PACKAGE_FOLDER, 'docs/examples/etcd-scenarios')
 
 const hasKubernetes = requireInput(KUBERNETES)
 
@@ -41,13 +42,14 @@ const readManifests = (file: string) =>
 
 const jobOf = (file: string) => readManifests(file).find(({ kind }) => kind === 'Job').spec
 
-/** Creates a working directory in which `etcdsim` and `npx etcdsim` run the sources. */
+/** Creates a working directory with the example's scenarios, in which `etcdsim` and `npx etcdsim` run the sources. */
 function createProject(): { readonly cwd: string; readonly env: NodeJS.ProcessEnv } {
   const cwd = createFolder()
   const bin = join(cwd, 'bin')
   const start = join(PACKAGE_FOLDER, 'scripts/start.js')
   const writeScript = (name: string, command: string): void =>
     writeFileSync(join(bin, name), `#!/bin/sh\nexec ${command} "$@"\n`, { mode: 0o755 })
+  cpSync(SCENARIOS, join(cwd, 'etcd-scenarios'), { recursive: true })
   mkdirSync(bin)
   writeScript('etcdsim', `'${process.execPath}' '${start}'`)
   writeScript('npx', '')
@@ -71,8 +73,6 @@ test.runIf(hasActionlint)(
 
 test('the pull request workflow runs scenarios and writes its reports', async () => {
   const project = createProject()
-  mkdirSync(join(project.cwd, 'etcd-scenarios'))
-  writeFileSync(join(project.cwd, 'etcd-scenarios/first.yaml'), 'cluster: 1\nduration: 5s\n')
 
   const { code, err } = await run(
     workflowCommand('scenarios.yml', 'scenarios', 'scenarios'),
@@ -152,6 +152,16 @@ test('the Job has as many completions as shards', () => {
   })
 })
 
+test('the image has the scenarios where the Job looks for them', () => {
+  const [, folder] =
+    /^COPY .*etcd-scenarios (\S+)$/m.exec(readFileSync(join(MANIFESTS, 'Dockerfile'), 'utf8')) ?? []
+
+  expect(jobOf('sweep.yaml').template.spec.containers[0].env).toContainEqual({
+    name: 'SCENARIOS',
+    value: folder,
+  })
+})
+
 test.each([
   {
     name: 'GitHub Actions',
@@ -172,8 +182,9 @@ test.each([
   { timeout: 600_000 },
   async ({ shard, merge, variable, indexes: [first, second] }) => {
     const { cwd, env } = createProject()
+    const job = { SCENARIOS, SEEDS: '1..24', SHARDS: '2' }
     const start = (index: string | undefined) =>
-      new Child(shard, { cwd, env: { ...env, SEEDS: '1..24', SHARDS: '2', [variable]: index } })
+      new Child(shard, { cwd, env: { ...env, ...job, [variable]: index } })
     const results = join(cwd, `out/${second}.ndjson`)
     // The first line is the plan.
     const readRuns = () =>
@@ -190,6 +201,7 @@ test.each([
 
     expect([partial.code, partial.out]).toEqual([1, expect.stringContaining('INCOMPLETE')])
     expect([complete.code, complete.out]).toEqual([0, expect.stringContaining('24 of 24')])
+    expect(complete.out).toContain('failover')
     for (const line of finished)
       expect(readRuns().filter((other) => other === line)).toHaveLength(1)
   },

@@ -13,10 +13,10 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        shard: [1, 2, 3, 4, 5, 6, 7, 8]
+        shard: [1, 2, 3, 4]
     env:
-      # Runs are deterministic, so each night needs new seeds.
-      SEEDS: ${{ github.run_number }}00000..${{ github.run_number }}99999
+      # Runs are deterministic, so each night needs new seeds. Each scenario runs with all 1,000.
+      SEEDS: ${{ github.run_number }}000..${{ github.run_number }}999
       SHARD: ${{ matrix.shard }}
       SHARDS: ${{ strategy.job-total }}
     steps:
@@ -24,7 +24,7 @@ jobs:
       - uses: actions/setup-node@v5
         with: { node-version: 22, cache: npm }
       - run: npm ci
-      # When a failed job is rerun, it continues from the results of its last attempt.
+      # After "Re-run all jobs", a shard continues from the results of its last attempt.
       - uses: actions/cache/restore@v4
         with:
           path: out
@@ -32,7 +32,7 @@ jobs:
           restore-keys: sweep-${{ github.run_id }}-${{ matrix.shard }}-
       - id: fuzz
         run: >-
-          npx etcdsim fuzz --seeds "$SEEDS" --shard "$SHARD/$SHARDS" --max-time 110m
+          npx etcdsim fuzz etcd-scenarios --seeds "$SEEDS" --shard "$SHARD/$SHARDS" --max-time 110m
           --resume "out/$SHARD.ndjson" --output out/shrunk
       - if: always()
         uses: actions/cache/save@v4

@@ -5,7 +5,7 @@ metadata:
 spec:
   accessModes: [ReadWriteMany]
   resources:
-    requests: { storage: 10Gi }
+    requests: { storage: 1Gi }
 ---
 apiVersion: batch/v1
 kind: Job
@@ -13,8 +13,8 @@ metadata:
   name: etcdsim-sweep
 spec:
   completionMode: Indexed
-  completions: 50
-  parallelism: 50
+  completions: 10
+  parallelism: 10
   backoffLimitPerIndex: 3
   podFailurePolicy:
     rules:
@@ -32,17 +32,22 @@ spec:
       containers:
         - name: etcdsim
           image: registry.example.com/etcdsim:1.3.0
+          # The image holds the scenarios, so a node must not use an earlier build.
+          imagePullPolicy: Always
           workingDir: /results
           env:
-            - { name: SEEDS, value: 1..1000000 }
+            - { name: SCENARIOS, value: /etcd-scenarios }
+            # Each scenario runs with every seed.
+            - { name: SEEDS, value: 1..1000 }
             # Must equal `completions`.
-            - { name: SHARDS, value: "50" }
+            - { name: SHARDS, value: "10" }
           command:
             - sh
             - -c
             - >-
-              exec etcdsim fuzz --seeds "$SEEDS" --shard "$((JOB_COMPLETION_INDEX + 1))/$SHARDS"
-              --jobs 1 --resume "out/$JOB_COMPLETION_INDEX.ndjson" --output out/shrunk
+              exec etcdsim fuzz "$SCENARIOS" --seeds "$SEEDS" --jobs 1
+              --shard "$((JOB_COMPLETION_INDEX + 1))/$SHARDS"
+              --resume "out/$JOB_COMPLETION_INDEX.ndjson" --output out/shrunk
           resources:
             requests: { cpu: "1", memory: 1Gi }
           volumeMounts: [{ name: results, mountPath: /results }]

@@ -118,8 +118,8 @@ function defineFuzz({ program, terminal, setExitCode }: CommandContext): void {
     .showHelpAfterError(formatUsageHint(terminal, 'fuzz', '--etcd-version 3.5 --runs 500'))
     .allowExcessArguments(false)
     .argument(
-      '[FILE]',
-      'add faults to this scenario (default: generate a cluster, clients and faults from each seed)',
+      '[FILE|DIR]',
+      'add faults to this scenario, or to each one in this directory (default: generate a cluster, clients and faults from each seed)',
     )
     .addOption(
       etcdVersionOption(

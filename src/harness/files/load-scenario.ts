@@ -141,7 +141,7 @@ function statFile(path: string, displayName: string, hintIfMissing = CLI_HINT): 
       code: 'FILE_IS_FOLDER',
       file: displayName,
       message: 'This is a directory.',
-      hint: 'Pass a scenario file. Only `etcdsim run` accepts directories.',
+      hint: 'Pass a scenario file. Only `etcdsim run` and `etcdsim fuzz` accept directories.',
     })
   }
   return stats

@@ -94,7 +94,7 @@ describe('without a command', () => {
         list [TEXT]                  list the built-in scenarios and injected bugs
 
       Find and understand failures:
-        fuzz [FILE]                  search for failures under generated faults, and
+        fuzz [FILE|DIR]              search for failures under generated faults, and
                                      shrink them
         playground [FILE]            open a scenario, a trace or a sandbox in the
                                      browser

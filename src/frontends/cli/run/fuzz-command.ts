@@ -20,7 +20,7 @@ export interface FuzzCommandOptions extends RunCommandOptions, SearchCommandOpti
 
 /**
  * Implements `etcdsim fuzz`, which is `etcdsim run --shrink` with generated faults. Its subject is a
- * file, or a generated scenario such as `fuzz:3.4`.
+ * file, a directory of files, or a generated scenario such as `fuzz:3.4`.
  * @throws {SimError} CLI_BAD_COMMAND, and the codes of `validateFaultOptions`.
  */
 export function fuzzCommand(
