@@ -97,6 +97,8 @@ function adapt(text: string, launch: string): Example {
   const cluster = typeof example.cluster === 'number' ? { size: example.cluster } : example.cluster
   const flags = [...(cluster.flags ?? []), `--data-dir=${DATA_DIR}`]
   return {
+    // Flatcar's wrapper would imply an older version than the generated flags run on.
+    ...(launch === 'etcd-member.service' && { 'etcd-version': '3.6' }),
     ...example,
     ...(isEtcd2 && { 'etcd-version': '3.4' }),
     cluster: { ...cluster, flags: isEtcd2 ? [...flags, '--enable-v2'] : flags },
