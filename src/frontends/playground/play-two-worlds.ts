@@ -51,7 +51,7 @@ function drawWorld(simulation: Simulation): WorldPicture {
     name,
     ip: privateIpv4 ?? '',
   }))
-  const frames = buildFrames(trace.unrepeated(), machines, world.scenes, new Set(), [now])
+  const frames = buildFrames([...trace.unrepeated()], machines, world.scenes, new Set(), [now])
   const observer = {
     name: TWO_WORLDS.machine,
     machines,

@@ -31,7 +31,7 @@ export interface Frame extends Scene {
  * @param checkTimes - Times that get a frame, which shows the state after all events of that time.
  */
 export function buildFrames(
-  events: Iterable<TraceRecord>,
+  events: readonly TraceRecord[],
   machines: readonly PlaybackMachine[],
   history: SceneHistory,
   boundaries: ReadonlySet<number>,
