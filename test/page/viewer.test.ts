@@ -74,6 +74,8 @@ test('the HTML report opens a failure by keyboard, and saving keeps the assertio
   await choose(page, 'Docs')
   expect(await page.getByRole('dialog').textContent()).toContain('docs/guide/playground.md')
   await choose(page, 'Close')
+  // The rows are inert, and so cannot take the focus, until the modal dialog has closed.
+  await page.locator('dialog[open]').waitFor({ state: 'detached' })
   const rows = page.getByTestId('report-rows')
   await rows.getByRole('button', { name: 'put /job w' }).press('Enter')
   expect(await page.locator('.clock').textContent()).toMatch(/^21\./)
