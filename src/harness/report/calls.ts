@@ -4,7 +4,7 @@
 // before and just after such a boundary, however long ago that was. The report therefore keeps the calls
 // that are nearest to a boundary or to the failure, counted in calls of their host and not in time.
 // A failed write is a boundary for its own host, because the calls after it include its retry.
-// The last write of each host is always near, however many reads follow it.
+// The report always keeps the last write of each host, however many reads follow it.
 
 import type { ApplicationLogRow } from '../../analysis/render/walk/application-rows.ts'
 import { partitionPoint } from '../../base/sorted.ts'

@@ -170,7 +170,7 @@ export async function shrinkScenario(
   const trimming = target.isSymptom ? [dropPredictions] : TRIMMING_PASSES
   const passes = [...(hasModel ? trimming : []), ...(canReduce ? REDUCING_PASSES : [])]
   const startedAt = Date.now()
-  // A search's case and an injected bug have a run without the cause, which a user's expectation lacks.
+  // A search and an injected bug can be compared with a run that lacks the cause. A user's expectation cannot.
   const isOwnExpectation =
     main.expectation !== undefined && !target.isSymptom && !baseline && !hasModel && !hasBugs
   const retries =
