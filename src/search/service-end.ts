@@ -5,8 +5,11 @@
 
 import { isMajority } from '../base/majority.ts'
 import type { SimTime } from '../base/time.ts'
+import type { DiscoveryRequest } from '../harness/engine/discovery-requests.ts'
 import { recordsOf } from '../harness/engine/run-view.ts'
 import type { Simulation } from '../harness/engine/simulation.ts'
+import { toCanonicalName } from '../sim/network/dns.ts'
+import { evaluateFirewall } from '../sim/network/firewall.ts'
 import type { Action } from '../world/actions/action.ts'
 import { erasesDisk, hasProperty, isFinalHeal } from '../world/actions/action-properties.ts'
 import { disturbs } from '../world/actions/active-faults.ts'
@@ -24,44 +27,73 @@ export function findBootstrapEnd(
   baseline: Simulation,
   { discoveryRequests }: ClusterProfile,
 ): SimTime | undefined {
-  const clients = [...new Set(discoveryRequests.map(({ client }) => client))]
-  const endedAt = clients.length === 0 ? undefined : findServiceEnd(baseline, clients)
+  if (discoveryRequests.length === 0) return undefined
+  const endedAt = findServiceEnd(baseline, discoveryRequests)
   if (endedAt === undefined) return undefined
-  const times = clients
-    .flatMap((client) => recordsOf(baseline, 'server.listening', client)[0]?.t ?? [])
+  const times = discoveryRequests
+    .flatMap(({ client }) => recordsOf(baseline, 'server.listening', client)[0]?.t ?? [])
     .filter((t) => t < endedAt)
   return times.length === 0 ? undefined : Math.max(...times)
 }
 
-/** Returns the time from which the service lacks its majority, or the one host at its URL. */
-function findServiceEnd(baseline: Simulation, clients: readonly string[]): SimTime | undefined {
-  const { scenario, world } = baseline
+/** Returns the time from which all its clients lack a majority of the service, or the one host at its URL. */
+function findServiceEnd(
+  baseline: Simulation,
+  requests: readonly DiscoveryRequest[],
+): SimTime | undefined {
+  const { scenario } = baseline
   const hosts = DISCOVERY_HOSTS.slice(0, listDiscoveryBackends(scenario).length)
-  const finalHeal = recordsOf(baseline, 'action.applied').find(({ event }) =>
-    isFinalHeal(event.action),
-  )
-  const isLasting = ({ action, endedAt }: Effect) =>
-    !('durationUs' in action && action.durationUs !== undefined) &&
-    (endedAt === null || endedAt === finalHeal?.t)
-  const lost = new Set<string>()
-  return world.effects.all.find((effect) => {
-    const { action } = effect
-    const isEnded = (host: string) =>
-      (erasesDisk(action) && 'machine' in action && action.machine === host) ||
-      (isLasting(effect) && clients.every((client) => blocks(action, client, host)))
-    for (const host of hosts.filter(isEnded)) lost.add(host)
-    const needsUrlHost = !isV3Registry(scenario.discovery)
+  const lasting = listLastingEffects(baseline)
+  const rules = lasting.flatMap(({ action }) => (action.kind === 'firewall' ? [action] : []))
+  const names = scenario.discovery?.names.map(toCanonicalName) ?? []
+
+  /** Returns true if an action keeps a host of the service from answering a request at all. */
+  function blocks(action: Action, { client, port }: DiscoveryRequest, host: string): boolean {
+    switch (action.kind) {
+      case 'host':
+        return action.host === host && action.state !== 'up'
+      case 'firewall': {
+        const dial = { from: client, to: host, port }
+        // A later rule can accept the connection again.
+        return [[action], rules].every((some) => evaluateFirewall(some, dial) !== 'accept')
+      }
+      case 'dns':
+        return (
+          disturbs(action, client, client) &&
+          (action.name === undefined || names.includes(toCanonicalName(action.name)))
+        )
+      case 'partition':
+      case 'partition-oneway':
+      case 'discovery':
+        return disturbs(action, client, host)
+      default:
+        return (
+          (hasProperty(action, 'outage') || erasesDisk(action)) &&
+          'machine' in action &&
+          action.machine === host
+        )
+    }
+  }
+
+  return lasting.find((_, index) => {
+    const soFar = lasting.slice(0, index + 1)
+    const lost = hosts.filter((host) =>
+      requests.every((request) => soFar.some(({ action }) => blocks(action, request, host))),
+    )
     return (
-      !isMajority(hosts.length - lost.size, hosts.length) ||
-      (needsUrlHost && lost.has(DISCOVERY_HOST))
+      !isMajority(hosts.length - lost.length, hosts.length) ||
+      (!isV3Registry(scenario.discovery) && lost.includes(DISCOVERY_HOST))
     )
   })?.at
 }
 
-/** Returns true if an action keeps a host of the service from answering a client at all. */
-function blocks(action: Action, client: string, host: string): boolean {
-  if (hasProperty(action, 'outage')) return action.machine === host
-  if (action.kind === 'host') return action.host === host && action.state !== 'up'
-  const isCut = action.kind === 'partition' || action.kind === 'partition-oneway'
-  return (isCut || action.kind === 'discovery') && disturbs(action, client, host)
+/** Lists the effects that erase a disk, or that nothing ends but the final healing of all faults. */
+function listLastingEffects(baseline: Simulation): readonly Effect[] {
+  const finalHeal = recordsOf(baseline, 'action.applied').find(({ event }) =>
+    isFinalHeal(event.action),
+  )
+  return baseline.world.effects.all.filter(({ action, endedAt }) => {
+    const hasDuration = 'durationUs' in action && action.durationUs !== undefined
+    return erasesDisk(action) || (!hasDuration && (endedAt === null || endedAt === finalHeal?.t))
+  })
 }

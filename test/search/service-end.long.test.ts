@@ -35,6 +35,11 @@ test.each([
   [V2, 'crash: { machine: discovery, disk: wiped }, duration: 1s'],
   [V2, 'crash: discovery', 'stop-faults: true'],
   [V2, 'join: m4', 'get: { key: a }', 'get: { key: a }', 'get: { key: a }', 'crash: discovery'],
+  [V2, 'firewall: { to: discovery, action: reject }'],
+  [V2, 'firewall: { port: 443, action: drop }'],
+  [V2, 'dns: { state: unknown-host }'],
+  [V2, 'dns: { state: silent, name: discovery.etcd.io }'],
+  [V2, ...['m1', 'm2', 'm3'].map((machine) => `partition: [[${machine}], [discovery]]`)],
   [V3, 'crash: discovery-2', 'crash: discovery-3'],
 ])('finds the end of the bootstrap in %s, before %s', (cluster, ...steps) => {
   expect(findEnd(cluster, ...steps)).toBeLessThan(seconds(12))
@@ -47,6 +52,11 @@ test.each([
   [V2, 'crash: discovery', 'boot: discovery'],
   [V2, 'discovery: silent', 'discovery: up'],
   [V2, 'delay: { from: "*", to: discovery, by: 5ms }'],
+  [V2, 'firewall: { to: discovery, port: 22, action: drop }'],
+  [V2, 'firewall: { from: m1, to: discovery, action: drop }'],
+  [V2, 'firewall: { to: discovery, action: drop }', 'firewall: { to: discovery, action: accept }'],
+  [V2, 'dns: { state: silent, name: example.com }'],
+  [V2, 'dns: { state: silent, from: m1 }'],
   [V3, 'crash: discovery'],
   ['cluster: 3', 'crash: m1'],
 ])('%s keeps its service in spite of %s', (cluster, ...steps) => {

@@ -11,6 +11,7 @@ export interface DiscoveryRequest {
   readonly name: DiscoveryPurpose
   readonly client: string
   readonly server: string
+  readonly port: number
   readonly at: SimTime
   /** The host that leads the service's own etcd at that time. Undefined until that has formed. */
   readonly leader: string | undefined
@@ -55,7 +56,8 @@ export function listDiscoveryRequests(records: Iterable<TraceRecord>): readonly 
     } else if (event.kind === 'http.requested' && isDiscoveryPurpose(event.purpose)) {
       const name = event.purpose
       const outcome = { endedAt: Infinity, hasFailed: false, isAnswered: false, isCommitted: false }
-      const request = { name, client: machine, server: event.to, at, leader, ...outcome }
+      const { to: server, port } = event
+      const request = { name, client: machine, server, port, at, leader, ...outcome }
       requests.set(event.exchange, request)
       if (DISCOVERY_REQUESTS[name].operation === 'write')
         keys.set(request, lastSegmentOf(event.grpcPreview?.messages[0]?.key ?? event.path))
