@@ -64,7 +64,13 @@ export const between =
 export function listCutOff(run: RunView): readonly string[] {
   const { connectivity, activeFaults } = run.world
   const machines = listActiveMembers(run).map(({ machine }) => machine)
-  const group = connectivity.findLargestGroup(machines)
+  const countSeparated = (machine: string) =>
+    run.scenario.machines.filter(({ name }) => isDisturbedForever(activeFaults, machine, name))
+      .length
+  // Between groups of equal size, the machines that do not run decide which one is cut off.
+  const group = connectivity.findLargestGroup(
+    machines.toSorted((a, b) => countSeparated(a) - countSeparated(b)),
+  )
   return machines.filter(
     (one) =>
       !group.includes(one) && group.some((peer) => isDisturbedForever(activeFaults, one, peer)),
