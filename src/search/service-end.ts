@@ -11,12 +11,12 @@ import type { Simulation } from '../harness/engine/simulation.ts'
 import { toCanonicalName } from '../sim/network/dns.ts'
 import { evaluateFirewall } from '../sim/network/firewall.ts'
 import type { Action } from '../world/actions/action.ts'
-import { erasesDisk, hasProperty, isFinalHeal } from '../world/actions/action-properties.ts'
+import { erasesDisk, hasProperty } from '../world/actions/action-properties.ts'
 import { disturbs } from '../world/actions/active-faults.ts'
 import type { Effect } from '../world/actions/effects.ts'
 import { isV3Registry } from '../world/config.ts'
 import { listDiscoveryBackends } from '../world/discovery-storage.ts'
-import { DISCOVERY_HOST, DISCOVERY_HOSTS } from '../world/host-roles.ts'
+import { DISCOVERY_HOSTS } from '../world/host-roles.ts'
 import type { ClusterProfile } from './faults/cluster-profile.ts'
 
 /**
@@ -43,7 +43,9 @@ function findServiceEnd(
 ): SimTime | undefined {
   const { scenario } = baseline
   const hosts = DISCOVERY_HOSTS.slice(0, listDiscoveryBackends(scenario).length)
-  const lasting = listLastingEffects(baseline)
+  // A client of v2 or 0.4 starts at its URL each time, even if that host redirects it.
+  const urlHost = isV3Registry(scenario.discovery) ? undefined : requests[0]?.server
+  const lasting = listLastingEffects(baseline.world.effects.all)
   const rules = lasting.flatMap(({ action }) => (action.kind === 'firewall' ? [action] : []))
   const names = scenario.discovery?.names.map(toCanonicalName) ?? []
 
@@ -62,8 +64,11 @@ function findServiceEnd(
           disturbs(action, client, client) &&
           (action.name === undefined || names.includes(toCanonicalName(action.name)))
         )
+      case 'packet-loss':
+        return action.perMillion === 1_000_000 && disturbs(action, client, host)
       case 'partition':
       case 'partition-oneway':
+      case 'hold':
       case 'discovery':
         return disturbs(action, client, host)
       default:
@@ -80,20 +85,18 @@ function findServiceEnd(
     const lost = hosts.filter((host) =>
       requests.every((request) => soFar.some(({ action }) => blocks(action, request, host))),
     )
-    return (
-      !isMajority(hosts.length - lost.length, hosts.length) ||
-      (!isV3Registry(scenario.discovery) && lost.includes(DISCOVERY_HOST))
-    )
+    const hasMajority = isMajority(hosts.length - lost.length, hosts.length)
+    return !hasMajority || lost.some((host) => host === urlHost)
   })?.at
 }
 
-/** Lists the effects that erase a disk, or that nothing ends but the final healing of all faults. */
-function listLastingEffects(baseline: Simulation): readonly Effect[] {
-  const finalHeal = recordsOf(baseline, 'action.applied').find(({ event }) =>
-    isFinalHeal(event.action),
-  )
-  return baseline.world.effects.all.filter(({ action, endedAt }) => {
+/** Lists the effects that no later step undoes, and that have no duration or erase a disk. */
+const listLastingEffects = (effects: readonly Effect[]): readonly Effect[] =>
+  effects.filter(({ action, endedAt }, index) => {
+    const restoresDisk = ({ action: later }: Effect) =>
+      later.kind === 'restore-disk' && 'machine' in action && later.machine === action.machine
     const hasDuration = 'durationUs' in action && action.durationUs !== undefined
-    return erasesDisk(action) || (!hasDuration && (endedAt === null || endedAt === finalHeal?.t))
+    return erasesDisk(action)
+      ? !effects.slice(index).some(restoresDisk)
+      : !hasDuration && endedAt === null
   })
-}

@@ -10,6 +10,9 @@ import { listSeeds, openDocument } from './subjects.ts'
 
 const V2 = 'etcd-version: "3.5"\ncluster: { size: 3, spares: 1, bootstrap: discovery }'
 const V3 = 'cluster: { size: 3, bootstrap: discovery }\ndiscovery: { members: 3 }'
+const AT_THIRD_HOST = `etcd-version: "0.4"
+cluster: { size: 3, bootstrap: discovery }
+discovery: { url: "http://10.10.10.202:4001/v2/keys/registry/token", ip: 10.10.10.200, members: 3 }`
 
 function toDocument(cluster: string, steps: readonly string[]) {
   const lines = steps.map((step, index) => `{ at: ${12 + index}s, ${step}, allow-failure: true }`)
@@ -33,7 +36,10 @@ test.each([
   [V2, 'discovery: refusing'],
   [V2, 'host: { host: discovery, state: silent }'],
   [V2, 'crash: { machine: discovery, disk: wiped }, duration: 1s'],
-  [V2, 'crash: discovery', 'stop-faults: true'],
+  [V2, 'packet-loss: { from: "*", to: discovery, rate: 100% }'],
+  [V2, 'hold: { from: "*", to: discovery }'],
+  [V2, 'partition-oneway: { from: [m1, m2, m3], to: discovery }'],
+  [AT_THIRD_HOST, 'crash: discovery-3'],
   [V2, 'join: m4', 'get: { key: a }', 'get: { key: a }', 'get: { key: a }', 'crash: discovery'],
   [V2, 'firewall: { to: discovery, action: reject }'],
   [V2, 'firewall: { port: 443, action: drop }'],
@@ -57,6 +63,16 @@ test.each([
   [V2, 'firewall: { to: discovery, action: drop }', 'firewall: { to: discovery, action: accept }'],
   [V2, 'dns: { state: silent, name: example.com }'],
   [V2, 'dns: { state: silent, from: m1 }'],
+  [V2, 'packet-loss: { from: "*", to: discovery, rate: 50% }'],
+  [V2, 'crash: discovery', 'stop-faults: true'],
+  [
+    V2,
+    'backup-disk: discovery',
+    'crash: { machine: discovery, disk: wiped }',
+    'restore-disk: discovery',
+    'boot: discovery',
+  ],
+  [AT_THIRD_HOST, 'crash: discovery'],
   [V3, 'crash: discovery'],
   ['cluster: 3', 'crash: m1'],
 ])('%s keeps its service in spite of %s', (cluster, ...steps) => {

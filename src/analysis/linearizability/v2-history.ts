@@ -92,6 +92,7 @@ export function clientHistory(trace: Iterable<TraceRecord>): ClientHistory {
   const changes = new Map<number, KnownChange>()
   const sent = new Map<string, { readonly headers: Headers }>()
   const disturbances: SimTime[] = []
+  const started = new Set<string | null>()
   let isV04 = false
   let hasClockSkew = false
   for (const { t, machine, event } of trace) {
@@ -114,8 +115,11 @@ export function clientHistory(trace: Iterable<TraceRecord>): ClientHistory {
       case 'cluster.created':
         isV04 = true
         break
-      // The return of a member can restore the quorum without an election.
       case 'server.listening':
+        // The return of a member can restore the quorum without an election.
+        if (started.has(machine)) disturbances.push(t)
+        started.add(machine)
+        break
       case 'raft.became-leader':
         disturbances.push(t)
         break
