@@ -26,17 +26,52 @@ const APPLIED = 1
 
 const MAX_MEMBERS = 6
 
-/** The chance that the operator repeats a change of members. A repetition could hide a lost change, so most get none. */
-const REPEAT_PERCENT = 30
+/** The seconds between two writes that only fill the log, or between two steps that belong together. */
+const MOMENT = 0.1
 
-/** The chance that the machine of a former member stays on. Later commands meet both cases equally often. */
-const STAYS_ON_PERCENT = 50
+/** The seconds in which a healthy cluster answers a promotion or elects the successor of a leader that hands over. */
+const PROMPTLY = 0.5
 
-/**
- * The chances that a removal uses the v2 API, where there is one, and otherwise that it uses etcdctl
- * instead of the step `remove-member`. Each of the three ways then gets about a third.
- */
-const [REMOVE_BY_V2_PERCENT, REMOVE_BY_ETCDCTL_PERCENT] = [40, 60]
+/** The seconds that a starting member can spend on a peer that does not answer. */
+const PEER_TIMEOUT = 10
+
+/** The seconds after which a leader gives up asking a member that is off for its version. */
+const VERSION_TIMEOUT = 2
+
+/** The default `timeout` of the step `join`, in seconds. */
+const JOIN_TIMEOUT = 30
+
+/** The chances of the operator's choices, in percent. Changing one changes the scenarios of many seeds. */
+const CHANCE = {
+  /** A repetition of a change of members could hide a lost change, so most get none. */
+  repeat: 30,
+  /** The machine of a former member stays on. */
+  staysOn: 50,
+  /** With the next one, this gives each of the three ways to remove a member about a third. */
+  removeByV2: 40,
+  removeByEtcdctl: 60,
+  /** A new member is started. One that is not blocks most later changes. */
+  startNewMember: 70,
+  /** A new member runs on a machine that has been used before, if there is one. */
+  reuseMachine: 60,
+  /** The machine of the proxy is among those. A run has only one proxy, so it mostly stays. */
+  reuseProxy: 30,
+  /** An addition is tried just after a member has returned, when etcd must still refuse it. */
+  addAfterReturn: 40,
+  /** A member that is down misses enough writes to need a snapshot. */
+  fillLog: 50,
+  /** A learner loses power just before its promotion. */
+  loseLearner: 50,
+  promoteByEtcdctl: 50,
+  /** An update changes the peer URL, and otherwise sets the one that the member has. */
+  movePeerPort: 70,
+  updateByV2: 60,
+  /** A lease exists while the leadership moves. That takes three transfers and two TTLs. */
+  leaseDuringTransfer: 40,
+  /** The survivor of a disaster has a write that it could not commit. */
+  uncommittedWrite: 50,
+  compactOnRestore: 50,
+} as const
 
 const NOT_STARTED = 'not enough started members'
 const UNHEALTHY = 'unhealthy cluster'
@@ -72,7 +107,7 @@ export const formatAdd = (life: Life, machine: string, isLearner = false): strin
 export function runEtcdctl(life: Life, command: string, to = life.anyServer()): void {
   const step = { etcdctl: { run: command, to } }
   life.do(step, RESPONSE)
-  if (command.startsWith('member') && life.random.chance(REPEAT_PERCENT))
+  if (command.startsWith('member') && life.random.chance(CHANCE.repeat))
     life.do({ ...step, 'allow-failure': true }, RESPONSE)
 }
 
@@ -119,7 +154,7 @@ export const tryRefusedChanges: Command = {
 /** Writes enough for a member that is down to need a snapshot, and for the others to restart from one. */
 export function fillLog(life: Life): void {
   for (let index = 0; index <= (life.setup.snapshotCount ?? -1); index += 1)
-    life.do({ put: { key: '/filler', to: life.anyServer() } }, 0.1)
+    life.do({ put: { key: '/filler', to: life.anyServer() } }, MOMENT)
 }
 
 const canGrow = ({ members }: Life): boolean => members.length < MAX_MEMBERS
@@ -127,11 +162,11 @@ const canGrow = ({ members }: Life): boolean => members.length < MAX_MEMBERS
 /** Runs `join` for a member that the model already has. */
 function join(life: Life, machine: string, isLearner = false): void {
   // It asks each peer for the member list and for its version, and waits for those that are off.
-  const waits = 10 * (life.members.length - life.running.length)
+  const waits = PEER_TIMEOUT * (life.members.length - life.running.length)
   // If it is needed for the quorum, its first request to each running peer times out.
   const isNeeded = !isLearner && !isMajority(life.serving.length - 1, life.voters.length)
-  const length = BOOT + ELECTION + waits + (isNeeded ? 10 * (life.running.length - 1) : 0)
-  const timeout = length > 30 ? { timeout: `${length}s` } : {}
+  const length = BOOT + ELECTION + waits + (isNeeded ? PEER_TIMEOUT * (life.running.length - 1) : 0)
+  const timeout = length > JOIN_TIMEOUT ? { timeout: `${length}s` } : {}
   const options = { ...(isLearner && { learner: true }), ...timeout }
   life.joinTimes.set(machine, life.now)
   life.do({ join: Object.keys(options).length > 0 ? { machine, ...options } : machine }, length)
@@ -145,15 +180,16 @@ export const add = (isLearner: boolean): Command => ({
   ...(!isLearner && { isAbout: (_, member) => !member.isLearner }),
   write(life) {
     const { random, listed } = life
-    const starts = random.chance(70)
+    const starts = random.chance(CHANCE.startNewMember)
     const former = life.formerMembers.flatMap(({ member: { machine }, isOn }) =>
       listed.includes(machine) || (isOn && !starts) ? [] : machine,
     )
     const used = [
       ...former,
-      ...(life.proxy && starts && random.chance(30) ? [life.proxy.machine] : []),
+      ...(life.proxy && starts && random.chance(CHANCE.reuseProxy) ? [life.proxy.machine] : []),
     ]
-    const machine = used.length > 0 && random.chance(60) ? random.pick(used) : life.newMachine()
+    const machine =
+      used.length > 0 && random.chance(CHANCE.reuseMachine) ? random.pick(used) : life.newMachine()
     if (machine === life.proxy?.machine) life.proxy = undefined
     reconnect(life)
     if (starts) {
@@ -182,7 +218,8 @@ export const start: Command = {
     const { machine, state, isLearner } = member
     const hadQuorum = life.hasQuorum
     const error = hadQuorum ? predictAdd(life, false) : undefined
-    const triesAdd = state === 'down' && error !== undefined && life.random.chance(40)
+    const triesAdd =
+      state === 'down' && error !== undefined && life.random.chance(CHANCE.addAfterReturn)
     if (triesAdd) reconnect(life)
     member.state = 'running'
     if (state === 'unstarted') {
@@ -207,7 +244,7 @@ export const stop: Command = {
     if (fault.stop) prepareCleanExit(life)
     life.do(fault, ELECTION)
     member.state = 'down'
-    if (life.hasQuorum && life.random.chance(50)) fillLog(life)
+    if (life.hasQuorum && life.random.chance(CHANCE.fillLog)) fillLog(life)
   },
 }
 
@@ -237,18 +274,19 @@ const promote: Command = {
     life.expectRejection(`move-leader $${machine}`, 'bad leader transferee', 'leader')
     const lag = random.pick([0, 0, 2, 8, 24])
     if (lag > 0) {
-      // An invariant decides whether this lag is too much.
+      // The writes and the promotion fall into the pause. An invariant decides whether this lag is too much.
       life.do({ pause: machine, duration: '1s' })
       for (let index = 0; index < lag; index += 1)
         life.do({ put: { key: '/filler', to: life.anyServer() } }, 0.6 / lag)
       life.do({ etcdctl: { run, to }, 'allow-failure': true }, 3)
     }
     // A learner that has just lost power has not fallen behind, and does not hear of its promotion.
-    const isLost = lag === 0 && random.chance(50)
-    if (isLost) life.do({ crash: machine }, 0.1)
-    if (lag === 0 && (needsLeader || random.chance(50))) runEtcdctl(life, run, to)
-    else if (needsLeader) life.do({ etcdctl: { run, to }, 'allow-failure': true }, 0.5)
-    else life.do({ promote: machine }, 0.5)
+    const isLost = lag === 0 && random.chance(CHANCE.loseLearner)
+    if (isLost) life.do({ crash: machine }, MOMENT)
+    if (lag === 0 && (needsLeader || random.chance(CHANCE.promoteByEtcdctl)))
+      runEtcdctl(life, run, to)
+    else if (needsLeader) life.do({ etcdctl: { run, to }, 'allow-failure': true }, PROMPTLY)
+    else life.do({ promote: machine }, PROMPTLY)
     life.expectSince(start, { event: { kind: 'member.promoted' } })
     if (life.voters.length === 1) for (const voter of life.voters) voter.mayElectItself = true
     member.isLearner = false
@@ -262,12 +300,12 @@ export const update: Command = {
   isAbout: ({ setup }, { isLearner }) => !isLearner || setup.keepsLearnerOnUpdate,
   write(life, member) {
     const { machine } = member
-    const moves = member.state === 'running' && life.random.chance(70)
+    const moves = member.state === 'running' && life.random.chance(CHANCE.movePeerPort)
     if (moves) life.movePeerPort(machine)
     const url = life.peerUrl(machine)
     const run = `member update $${machine} --peer-urls=${url}`
     if (!moves) {
-      if (life.setup.hasV2Api && life.random.chance(60))
+      if (life.setup.hasV2Api && life.random.chance(CHANCE.updateByV2))
         life.request(callMembersApi(life, 'PUT', `/$${machine}`, url), { status: 204 })
       else runEtcdctl(life, run)
       return
@@ -299,14 +337,14 @@ export const remove: Command = {
     if (state === 'running') prepareCleanExit(life)
     const [start, to] = [life.now, life.anyServer(machine)]
     const url = `${life.clientUrl(to)}/v2/members/$${machine}`
-    const staysOn = state === 'running' && random.chance(STAYS_ON_PERCENT)
+    const staysOn = state === 'running' && random.chance(CHANCE.staysOn)
     const lowersQuorum = !member.isLearner && life.voters.length % 2 === 0
     // A machine is powered off only once the step has seen that its member is gone.
     if (state === 'running' && !staysOn)
       life.begin({ 'remove-member': machine }, { kind: 'member-change.finished', machine }, 0)
-    else if (setup.hasV2Api && random.chance(REMOVE_BY_V2_PERCENT))
+    else if (setup.hasV2Api && random.chance(CHANCE.removeByV2))
       life.request({ curl: { url, method: 'DELETE' } }, { status: 204 })
-    else if (random.chance(REMOVE_BY_ETCDCTL_PERCENT))
+    else if (random.chance(CHANCE.removeByEtcdctl))
       runEtcdctl(life, `member remove $${machine}`, to)
     else life.do({ 'remove-member': machine })
     life.retire(member, staysOn)
@@ -344,7 +382,7 @@ export const startFormerMember: Command = {
       life.expectSince(start, { event: { kind: 'process.exited', program: 'etcd', machine } })
     if (!mayElectItself) life.expectNoneSince(start, { kind: 'server.listening', machine })
     // At the URL of a new member, it would give its old member list to the machines that join.
-    former.isOn = !life.listed.includes(machine) && life.random.chance(STAYS_ON_PERCENT)
+    former.isOn = !life.listed.includes(machine) && life.random.chance(CHANCE.staysOn)
     if (!former.isOn) life.do({ crash: machine })
   },
 }
@@ -354,12 +392,13 @@ const moveLeader: Command = {
   isAbout: ({ serving }, member) => isServing(member) && serving.length > 1,
   write(life, { machine }) {
     const [key, ttl] = ['/leased', 5]
-    const hasLease = life.random.chance(40)
+    const hasLease = life.random.chance(CHANCE.leaseDuringTransfer)
     reconnect(life, true)
     if (hasLease) life.do({ put: { key, value: 'v', ttl, to: machine } }, RESPONSE)
     for (const leader of hasLease ? [machine, life.anyServer(machine), machine] : [machine]) {
       runEtcdctl(life, `move-leader $${leader}`, 'leader')
       life.expect({ leader })
+      // The next transfer comes before the lease expires, but three of them outlast its TTL.
       if (hasLease) life.wait(ttl - 1.5)
     }
     if (!hasLease) return
@@ -394,7 +433,7 @@ export const forceNewCluster: Command = {
     const curl = { url: `${life.listenPeerUrl(machine)}/members` }
     life.begin({ curl, as }, { kind: 'client.responded', id: as, status: 200 })
     loseOthers(life, member)
-    if (life.random.chance(50))
+    if (life.random.chance(CHANCE.uncommittedWrite))
       life.do({ put: { key: '/lost', to: machine, timeout: '1s' }, 'allow-failure': true })
     life.wait(3)
     life.do({ crash: machine }, 1)
@@ -410,7 +449,7 @@ const restore: Command = {
   write(life, member) {
     const { machine } = member
     const url = life.peerUrl(machine)
-    const compacts = life.random.chance(50)
+    const compacts = life.random.chance(CHANCE.compactOnRestore)
     life.beginWithEtcdctl('snapshot save backup.db', machine)
     loseOthers(life, member)
     life.do({ crash: { machine, disk: 'wiped' } }, 1)
@@ -519,11 +558,11 @@ const stopLeader: Command = {
   isAbout: (life, member) => isServing(member) && life.canSpare(member),
   write(life) {
     reconnect(life, true)
-    const start = life.now
-    life.do({ stop: 'leader', duration: '3s' }, 0.5)
+    const [start, downtime] = [life.now, 3]
+    life.do({ stop: 'leader', duration: `${downtime}s` }, PROMPTLY)
     life.expectSince(start, { event: { kind: 'raft.became-leader' } })
-    // The leader exits only after its version requests, which take 2 s for each member that is off.
-    life.wait(2.5 + 2 * (life.members.length - life.running.length))
+    // The leader exits only after its version requests, one to each member that is off.
+    life.wait(downtime - PROMPTLY + VERSION_TIMEOUT * (life.members.length - life.running.length))
     life.expectSince(start, { event: { kind: 'machine.powered-off' } })
     life.wait(BOOT + ELECTION)
   },
