@@ -18,8 +18,12 @@ const isChunk = (event: DomainEvent): event is Chunk => event.kind === 'client.c
 const hasAction = (event: object): event is { readonly action: Action } =>
   'action' in event && typeof event.action === 'object'
 
-function withoutStepName(action: Action): Action {
-  if (action.kind === 'trigger') return { ...action, action: withoutStepName(action.action) }
+function withoutLabels(action: Action): Action {
+  if (action.kind === 'trigger') return { ...action, action: withoutLabels(action.action) }
+  if ('workload' in action) {
+    const { workload: _, ...request } = action
+    return request
+  }
   if (!('stepName' in action)) return action
   const { stepName: _, ...unnamed } = action
   return unnamed
@@ -28,12 +32,12 @@ function withoutStepName(action: Action): Action {
 /**
  * Returns the part of an event that the fingerprint covers. A gRPC response can be megabytes long,
  * so only its preview is covered. The rest of the response is determined by the requests, which are
- * covered in full. The purpose of a request and the `stepName` of an action are only labels.
+ * covered in full. The purpose of a request, and the `stepName` and `workload` of an action, are only labels.
  * The `conclusion`, `change` and `attempts` of etcdctl restate exchanges that are covered, and the lease
  * of a changed key restates its request.
  */
 export function fingerprintedPartOf(event: DomainEvent & RequestLabel & Restatement): object {
-  if (hasAction(event)) return { ...event, action: withoutStepName(event.action) }
+  if (hasAction(event)) return { ...event, action: withoutLabels(event.action) }
   if (event.purpose !== undefined) {
     const { purpose: _, ...unlabelled } = event
     return unlabelled

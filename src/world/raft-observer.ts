@@ -170,7 +170,7 @@ export class RaftObserver implements CoreObserver {
     if (!process || current === undefined || current !== disk) return false
     return hasV3Api(process.etcdVersion)
       ? findMemberFiles(machine, 'wal').paths.length > 0
-      : current.names().some((path) => path.endsWith('/log'))
+      : current.hasRecords()
   }
 
   private readValues(process: Process): ObservedMember['values'] {

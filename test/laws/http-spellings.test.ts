@@ -61,7 +61,7 @@ function observe(version: Version, step: Step) {
     result: outcome.result,
     isOk: hasSucceeded(outcome),
     // The caption of a `raw-request` also has the name of its step.
-    caption: findKeyEvents(events, new Set(['m1']))
+    caption: findKeyEvents(events, [{ name: 'm1' }])
       .at(-1)
       ?.text.replace(' (it).', '.'),
     rows: rows.map((row) => ({ ...row, t: 0, seq: 0 })),

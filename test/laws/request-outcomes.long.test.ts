@@ -86,7 +86,10 @@ test('no request that is called refused has taken effect', () => {
       if (event.kind === 'member.removed') return 'removal'
       return event.kind === 'kv.changed' || event.kind === 'store.changed' ? event.key.slice(1) : []
     })
-    for (const { text, endSeq } of findKeyEvents(events, new Set(MACHINES))) {
+    for (const { text, endSeq } of findKeyEvents(
+      events,
+      MACHINES.map((name) => ({ name })),
+    )) {
       const event = events.find(({ seq }) => seq === endSeq)?.event
       if (event && 'id' in event && effective.includes(String(event.id)))
         expect(text).not.toContain('refused')

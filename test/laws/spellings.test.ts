@@ -160,7 +160,7 @@ function observe(tool: Tool, words: Words) {
     results: [...run.trace.from(1)].flatMap(({ event }) =>
       event.kind === 'etcdctl.exited' || event.kind === 'etcdctl.output' ? event : [],
     ),
-    captions: findKeyEvents(run.trace, new Set(['m1'])).map(({ text }) => text),
+    captions: findKeyEvents(run.trace, [{ name: 'm1' }]).map(({ text }) => text),
     reportRows: report && rowsOf(report),
     // The fingerprint covers the arguments as they were written.
     walk: renderWalkthrough(run).filter((line) => !line.includes('fingerprint')),

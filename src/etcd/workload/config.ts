@@ -50,9 +50,6 @@ export interface WorkloadConfig {
   readonly joiners: readonly WorkloadJoiner[]
 }
 
-/** Returns the ID of a workload's request. `number` counts from 1. */
-export const formatRequestId = ({ id }: WorkloadConfig, number: number): string => `${id}-${number}`
-
 /** A machine that a workload may add to the cluster. The workload starts its etcd service, if any. */
 export interface WorkloadJoiner {
   /** The name of the machine. */

@@ -29,12 +29,7 @@ import {
   type Knowledge,
   NO_KNOWLEDGE,
 } from './call.ts'
-import {
-  formatRequestId,
-  WORKLOAD_FEATURES,
-  type WorkloadConfig,
-  type WorkloadFeature,
-} from './config.ts'
+import { WORKLOAD_FEATURES, type WorkloadConfig, type WorkloadFeature } from './config.ts'
 import { HISTORY_CALLS, KV_CALLS, TXN_CALLS, WATCH_CALLS } from './kv.ts'
 import { ELECTION_CALLS, LEASE_CALLS, LOCK_CALLS } from './leases.ts'
 import {
@@ -119,6 +114,8 @@ export interface Workload {
 export interface PlannedRequest {
   readonly at: SimTime
   readonly id: string
+  /** The ID of the workload. */
+  readonly workload: string
   readonly call: Call
   readonly endpoint: string
   readonly token: string
@@ -242,9 +239,10 @@ function send(
     Math.max(0, workload.endsAt - at) + seconds(1),
   )
   workload.requests += 1
-  const id = formatRequestId(config, workload.requests)
+  const id = `${config.id}-${workload.requests}`
   workload.pending.set(id, { client, call, lastChunk: { body: '' } })
-  env.send({ at, id, call, endpoint, timeoutUs, token: workload.clients[client]?.token ?? '' })
+  const token = workload.clients[client]?.token ?? ''
+  env.send({ at, id, workload: config.id, call, endpoint, timeoutUs, token })
 }
 
 /** If the request that was just sent is a background call, sends the client's next call. */

@@ -39,8 +39,8 @@ function listKeyEvents(
   { history, frames }: Playback,
 ): readonly KeyEvent[] {
   const events = [...trace.unrepeated()]
-  const names = new Set(scenario.machines.map(({ name }) => name))
-  const all = [...findKeyEvents(events, names, history), ...findStopEvents(frames, events)]
+  const machines = scenario.machines.map(({ name, bare }) => ({ name, isBare: bare }))
+  const all = [...findKeyEvents(events, machines, history), ...findStopEvents(frames, events)]
   const failures = new Map<string | null, string[]>()
   return events.flatMap(({ seq, t, machine, event: { kind } }) => {
     if (kind === 'machine.powered-on' || kind === 'raft.became-follower') failures.set(machine, [])

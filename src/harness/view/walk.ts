@@ -68,6 +68,7 @@ function resolveOptions(run: Run | SavedRun, options: WalkthroughOptions): WalkO
         name: machine.name,
         ip: addressOf(machine),
         userData: machine.userData,
+        isBare: machine.bare,
         isAppHost: machine.isAppHost === true,
       })),
     ],

@@ -150,7 +150,7 @@ export class StoredDisk {
     }
   }
 
-  /** Returns true if there is a record for `corrupt` to damage. */
+  /** Returns true if any log file has a record. */
   hasRecords(): boolean {
     return [...this.files.values()].some((file) => file.kind === 'log' && file.records.length > 0)
   }

@@ -334,6 +334,8 @@ export type InstantAction = (
       readonly kind: 'request'
       /** Identifies the response in expectations and tests. */
       readonly id: string
+      /** The ID of the workload that sends the request, if any. */
+      readonly workload?: string
       readonly repetition?: Repetition
       readonly from: string
       readonly method: Method
@@ -378,6 +380,8 @@ export type InstantAction = (
       readonly kind: 'raw-request'
       /** Identifies the response in expectations and tests. */
       readonly id: string
+      /** The ID of the workload that sends the request, if any. */
+      readonly workload?: string
       readonly repetition?: Repetition
       readonly from: string
       readonly to: Endpoint

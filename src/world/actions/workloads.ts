@@ -140,12 +140,12 @@ const listHosts = (core: Core): readonly Host[] =>
     }
   })
 
-function toAction({ id, call, endpoint, token, timeoutUs }: PlannedRequest): Action {
+function toAction({ id, workload, call, endpoint, token, timeoutUs }: PlannedRequest): Action {
   const from = 'operator'
   if (call.api === 'v2') {
     const { method, path, body } = call
     const url = `${endpoint}/v2/keys${path}`
-    return { kind: 'request', id, from, ...curlRequest({ url, method, body, timeoutUs }) }
+    return { kind: 'request', id, workload, from, ...curlRequest({ url, method, body, timeoutUs }) }
   }
   const { host, port } = assertDefined(
     parseRequestTarget(endpoint),
@@ -153,5 +153,9 @@ function toAction({ id, call, endpoint, token, timeoutUs }: PlannedRequest): Act
   ).endpoint
   const { method, messages } = call
   const metadata = token === '' ? [] : [['token', token] as const]
-  return { ...v3Call({ id, from, to: { host, port }, method, messages, metadata }), timeoutUs }
+  return {
+    ...v3Call({ id, from, to: { host, port }, method, messages, metadata }),
+    workload,
+    timeoutUs,
+  }
 }

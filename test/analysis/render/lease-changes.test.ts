@@ -30,7 +30,10 @@ test('shows the TTL of a write, its grant and its expiry once, although a member
 
 test('shows and captions the restart of a TTL by a new leader', () => {
   const input = { steps: [PUT, { at: '7s', crash: 'leader' }] }
-  const captions = findKeyEvents([...run(input).trace], new Set(['m1', 'm2', 'm3']))
+  const captions = findKeyEvents(
+    [...run(input).trace],
+    [{ name: 'm1' }, { name: 'm2' }, { name: 'm3' }],
+  )
 
   expect(aboutLeases(input)).toContain('restarts the TTL of /svc: 6s left')
   expect(captions.at(-1)?.text).toMatch(/^On m\d, \/svc expires with its lease\.$/)

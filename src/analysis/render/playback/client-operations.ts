@@ -29,6 +29,8 @@ export interface ClientOperation {
   readonly call: ClientCall
   /** The label of the client: a name from `hosts`, `a client on m1` if it contacts another member, or `a client`. */
   readonly sender: string
+  /** True if `sender` is a name from `hosts`, which a picture keeps even if it lacks room. */
+  readonly hasOwnName: boolean
   /** The machine that the client contacts; empty if it may contact several. */
   readonly via: string
   /** The successive states of the operation, starting with `pending`. */
@@ -71,14 +73,13 @@ export function findClientOperations(
           ? describeClientCall(event, isV04)
           : describeEtcdctlCall({ ...event, keyRequest: keyRequestOf(action) })
       const via = findContactedMachine(outcome, machines)
+      const host = machines.find(({ name }) => name === action.from)
       operations.set(action, {
         id: action.id,
         request: formatCall(call, ''),
         call,
-        sender: nameSender(
-          machines.find(({ name }) => name === action.from),
-          via,
-        ),
+        sender: nameSender(host, via),
+        hasOwnName: host?.isClient === true,
         via,
         states: [{ seq, kind: 'pending', answer: '', text: 'waiting' }],
       })
@@ -100,9 +101,9 @@ export function listChangedOperations(
   afterSeq: number,
   untilSeq: number,
 ) {
-  const changed = operations.flatMap(({ id, request, sender, via, states }) => {
+  const changed = operations.flatMap(({ call: _, states, ...operation }) => {
     const state = states.findLast(({ seq }) => seq <= untilSeq)
-    return state !== undefined && state.seq > afterSeq ? { id, request, sender, via, state } : []
+    return state !== undefined && state.seq > afterSeq ? { ...operation, state } : []
   })
   return changed.filter(({ via, request, state }) => {
     const later = changed.filter((one) => one.state.seq > state.seq)

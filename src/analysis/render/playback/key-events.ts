@@ -1,26 +1,21 @@
 import { findCurrentAt } from '../../../base/sorted.ts'
 import { capitalize } from '../../../base/text/capitalize.ts'
-import { formatElapsed } from '../../../base/text/format-time.ts'
 import { MEMBER_MISMATCH_ERROR } from '../../../base/text/log-line.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import { truncate } from '../../../base/text/truncate.ts'
 import { NEVER, type SimTime, seconds } from '../../../base/time.ts'
 import { routeOf } from '../../../etcd/api/route.ts'
 import type { Conclusion } from '../../../etcd/client/conclusion.ts'
-import { formatRequestId } from '../../../etcd/workload/config.ts'
 import type { ConfigRejected } from '../../../machine/cloudinit/event.ts'
 import type { Fault } from '../../../world/actions/action.ts'
 import {
-  erasesDisk,
   getLifetime,
   hasProperty,
   isByOperator,
-  isFault,
   isPowerCut,
   isRequestAction,
-  type RequestAction,
 } from '../../../world/actions/action-properties.ts'
-import { DISCOVERY_HOST, DISCOVERY_HOSTS, isDiscoveryHost } from '../../../world/host-roles.ts'
+import { DISCOVERY_HOSTS, isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import { findEtcdError } from '../../health/etcd-error.ts'
@@ -33,7 +28,6 @@ import {
   requestIdOf,
 } from '../../requests/outcome.ts'
 import { FaultTimeline } from '../fault-timeline.ts'
-import { formatAction, formatBootChange, formatRecovery } from '../format-action.ts'
 import {
   describeEtcdctlCall,
   describeMemberRequest,
@@ -56,7 +50,6 @@ import {
 import { findLeaseChanges } from '../lease-changes.ts'
 import { readGrantedLease } from '../lease-owners.ts'
 import { findRemovals, isImpliedByStep, type Removals } from '../removals.ts'
-import { OPERATOR } from '../walk/row.ts'
 import { type Campaign, describeFailedCampaign, recordRefusal, recordRequest } from './campaigns.ts'
 import {
   type ClusterHistory,
@@ -64,9 +57,20 @@ import {
   findExpiries,
   readClusterHistory,
 } from './cluster-events.ts'
+import type { PlaybackMachine } from './messages.ts'
 import { describeOneWay, isOneWay } from './one-way.ts'
 import { findPartialHeals } from './partial-heals.ts'
 import { areApart, type ClusterChange, findClusterChanges } from './raft-logs.ts'
+import {
+  describeEnd,
+  describePowerReturn,
+  describeStep,
+  isHttpTraffic,
+  isProlonged,
+  nameClient,
+  type StepContext,
+  toSentence,
+} from './step-captions.ts'
 
 /** An event that changes the course of a run, with a one-sentence description. */
 export interface KeyEvent {
@@ -120,9 +124,8 @@ export interface Evidence {
   readonly leases: ReadonlySet<string>
 }
 
-interface ScanState {
+interface ScanState extends StepContext {
   readonly history: ClusterHistory
-  readonly machines: ReadonlySet<string>
   readonly moves: readonly ClusterChange[]
   readonly learners: Learners
   readonly campaigns: Map<string, Campaign>
@@ -136,8 +139,6 @@ interface ScanState {
   readonly leaders: Map<string, number>
   /** The event kind with which the running etcd of a machine took on its role. */
   readonly roles: Map<string, string>
-  /** The machines that have had a Raft role at any time. */
-  readonly everMembers: Set<string>
   readonly removals: Removals
   /** The faults that the latest sentence describes together, and its event. See `mergeFaults`. */
   batch: { readonly key: string; readonly seq: number; readonly faults: readonly Fault[] } | null
@@ -146,9 +147,6 @@ interface ScanState {
   readonly outcomes: ReadonlyMap<string, RequestOutcome>
   /** The events at which the requests were sent, by their IDs. */
   readonly sent: Map<string, TraceRecord>
-  readonly faults: FaultTimeline
-  /** Whether a machine is powered on. A machine that has never booted has no entry. */
-  readonly isOn: Map<string, boolean>
   /** When each machine last lost its power. */
   readonly offSince: Map<string, SimTime>
   isV04: boolean
@@ -164,11 +162,13 @@ interface ScanState {
  */
 export function findKeyEvents(
   events: Iterable<TraceRecord>,
-  machines: ReadonlySet<string>,
+  hosts: readonly Pick<PlaybackMachine, 'name' | 'isBare'>[],
   history = readClusterHistory(),
   evidence: Evidence = { requests: new Set(), leases: new Set() },
 ): readonly KeyEvent[] {
   const keyEvents: KeyEvent[] = []
+  const machines = new Set(hosts.map(({ name }) => name))
+  const bare = hosts.flatMap(({ name, isBare }) => (isBare ? name : []))
   const state: ScanState = {
     history,
     machines,
@@ -187,7 +187,7 @@ export function findKeyEvents(
     outcomes: collectOutcomes(events),
     sent: new Map(),
     faults: new FaultTimeline(events),
-    isOn: new Map([...DISCOVERY_HOSTS, ...listInitiallyOn(events)].map((host) => [host, true])),
+    isOn: new Map([...DISCOVERY_HOSTS, ...bare].map((host) => [host, true])),
     offSince: new Map(),
     isV04: false,
   }
@@ -260,26 +260,12 @@ export function findKeyEvents(
   return keyEvents.sort((a, b) => a.seq - b.seq)
 }
 
-/** Lists the machines that have power from the start, such as a bare one. They have no event for that. */
-function listInitiallyOn(events: Iterable<TraceRecord>): readonly string[] {
-  const isOn = new Map<string, boolean>()
-  for (const { machine, event } of events)
-    if (machine !== null && !isOn.has(machine) && POWER_EVENTS.test(event.kind))
-      isOn.set(machine, event.kind !== 'machine.powered-on')
-  return [...isOn].flatMap(([machine, wasOn]) => (wasOn ? machine : []))
-}
-
-const POWER_EVENTS = /^machine\.(powered-o(n|ff)|crashed|paused)$|^process\.started$/
-
 /** Returns the requests that the workloads of a run have sent, and the leases that those were granted. */
 function findWorkloadTraffic(events: Iterable<TraceRecord>, outcomes: ScanState['outcomes']) {
-  const [requests, leases] = [new Set<string>(), new Set<string>()]
+  const isTraffic = ({ action }: RequestOutcome) => 'workload' in action
+  const requests = new Set([...outcomes].flatMap(([id, one]) => (isTraffic(one) ? id : [])))
+  const leases = new Set<string>()
   for (const { event } of events) {
-    if (event.kind === 'action.applied' && event.action.kind === 'workload') {
-      // A request that is planned for a time after the end of the run leaves a gap in the numbers.
-      for (let number = 1; number <= outcomes.size + event.action.clients; number += 1)
-        requests.add(formatRequestId(event.action, number))
-    }
     if (event.kind !== 'client.requested' && event.kind !== 'client.responded') continue
     const request = requests.has(event.id) ? outcomes.get(event.id)?.http?.event : undefined
     const lease = request && readGrantedLease(request, event)
@@ -627,196 +613,6 @@ function formatErrorLocation({ line, message }: ConfigRejected): string {
   const isFromZero = message.includes(`line ${line - 1}:`)
   return ` at line ${line}${isFromZero ? ` (line ${line - 1} in its journal)` : ''}`
 }
-
-type AppliedAction = Extract<TraceRecord['event'], { readonly kind: 'action.applied' }>['action']
-
-function describeStep(state: ScanState, action: AppliedAction, seq: number): string | undefined {
-  if (action.kind === 'heal') {
-    const ended = state.faults
-      .endedBy(seq)
-      .filter((fault) => !(fault.kind === 'discovery' && fault.state === 'up'))
-    if (ended.length === 0) return undefined
-    if (action.id === undefined) return 'All faults are healed.'
-    const cuts = ended.filter(isOneWay)
-    const others = ended
-      .filter((fault) => !isOneWay(fault))
-      .map((fault) => describeEnd(state, fault, seq))
-    return [...new Set(others), ...(cuts.length > 0 ? [describeOneWay(cuts, true)] : [])].join(' ')
-  }
-  if ((isPowerCut(action) || action.kind === 'pause') && !state.isOn.get(action.machine)) {
-    const loss = erasesDisk(action) ? ', and loses its data' : ''
-    return `${nameHost(action.machine)} is already powered off when a ${action.kind}${formatDurationSuffix(action.durationUs)} is injected${loss}.`
-  }
-  if (action.kind === 'wipe' && action.file === undefined && state.isOn.get(action.machine))
-    return `The disk of ${action.machine} will be empty at its next start.`
-  if (!hasEffect(state, action, seq)) return undefined
-  return describeAction(state, isFault(action) ? withoutId(action) : action)
-}
-
-/** Whether an action changes anything by itself. A request does so only through its result. */
-function hasEffect({ isOn, faults }: ScanState, action: AppliedAction, seq: number): boolean {
-  if (action.kind === 'boot') {
-    const isShuttingDown = faults
-      .activeAfter(seq)
-      .some(({ fault }) => isPowerCut(fault) && fault.machine === action.machine)
-    return isOn.get(action.machine) !== true || isShuttingDown
-  }
-  return !isHttpTraffic(action) && action.kind !== 'select' && action.kind !== 'trigger'
-}
-
-const isHttpTraffic = ({ kind }: AppliedAction): boolean =>
-  ['request', 'raw-request', 'send', 'app-call'].includes(kind)
-
-/** Whether another fault keeps the machine of this one powered off, or paused, after an event. */
-const isProlonged = (
-  { faults }: ScanState,
-  fault: Fault & { readonly machine: string },
-  seq: number,
-): boolean =>
-  faults
-    .activeAfter(seq)
-    .some(
-      ({ fault: other }) =>
-        hasProperty(other, 'outage') &&
-        other.machine === fault.machine &&
-        isPowerCut(other) === isPowerCut(fault),
-    )
-
-/** Describes the end of a fault at an event. */
-function describeEnd(state: ScanState, fault: Fault, seq: number): string {
-  if (!hasProperty(fault, 'outage') || !isProlonged(state, fault, seq))
-    return describeHealing(fault)
-  const effect = isPowerCut(fault) ? 'powered off' : 'paused'
-  return `A ${fault.kind} of ${fault.machine} ends, but another fault keeps it ${effect}.`
-}
-
-/**
- * Removes a fault's ID, so that a caption describes the fault by its effect. The playground
- * generates the IDs, so they mean nothing to the user.
- */
-const withoutId = ({ id: _, ...fault }: Fault): Fault => fault
-
-/** Names a client by its host if that is not a member, or if the client competes for a lock or a lease. */
-function nameClient({ machines, everMembers }: ScanState, action: RequestAction): string {
-  const { from } = action
-  const isNamed =
-    getLifetime(action) === 'holding'
-      ? from !== OPERATOR
-      : machines.has(from) && !everMembers.has(from)
-  return isNamed ? `A client on ${from}` : 'A client'
-}
-
-/** Names a host at the start of a sentence. */
-const nameHost = (host: string): string =>
-  host === DISCOVERY_HOST ? 'The discovery service' : host
-
-const describePowerReturn = (machines: readonly string[]): string =>
-  `${formatNameList(machines.map(nameHost))} ${machines.length > 1 ? 'are' : 'is'} powered on again.`
-
-function describeHealing(fault: Fault): string {
-  if (isPowerCut(fault)) return describePowerReturn([fault.machine])
-  if (fault.kind === 'pause') return `${nameHost(fault.machine)} resumes.`
-  if (fault.kind === 'pause-program') return `The application on ${fault.machine} resumes.`
-  if (fault.kind !== 'partition') return toActionSentence(formatRecovery(withoutId(fault)), fault)
-  const [first = [], second = [], third] = fault.groups
-  if (first.length === 1 && second.length > 1 && third === undefined)
-    return `The partition of ${first[0]} heals.`
-  return `The partition heals: ${formatSides(fault.groups)}.`
-}
-
-const formatSides = (groups: readonly (readonly string[])[]): string =>
-  groups
-    .map(
-      (group) =>
-        group.filter((host) => !isDiscoveryHost(host)).join(', ') || 'the discovery service',
-    )
-    .join(' | ')
-
-const DISK_LOSSES = {
-  kept: '',
-  'unsynced-lost': ', and its unsynced writes',
-  torn: ', which tears a write to its disk',
-  wiped: ', and its data',
-} as const
-
-/** Describes an action as a caption sentence. */
-function describeAction(state: ScanState, action: AppliedAction): string {
-  switch (action.kind) {
-    case 'crash':
-      return `${nameHost(action.machine)} loses power${formatDurationSuffix(action.durationUs)}${DISK_LOSSES[action.disk]}.`
-    case 'boot':
-      return `${nameHost(action.machine)} is powered on.`
-    case 'reboot':
-      return `${nameHost(action.machine)} is told to reboot${formatBootChange(action)}.`
-    case 'resume':
-      return `${nameHost(action.machine)} resumes.`
-    case 'respawn':
-      return `etcd is started again on ${action.machine}.`
-    case 'replace-member':
-      return `The member on ${action.machine} is to be replaced: it is removed, and its machine is powered off and wiped.`
-    case 'pause-program':
-      return `The application on ${action.machine} is paused${formatDurationSuffix(action.durationUs)}.`
-    case 'join':
-      return `${action.machine} is told to join the cluster${action.isLearner ? ' as a learner' : ''}.`
-    case 'wipe':
-      return action.file
-        ? `${nameHost(action.machine)} loses its ${action.file} files.`
-        : `The disk of ${action.machine} is wiped.`
-    case 'bug':
-      return action.name === 'assume-dead-means-new'
-        ? 'Injected bug: if no peer responds, etcd now bootstraps a new cluster.'
-        : toSentence(formatAction(action))
-    case 'stop':
-      return `${nameHost(action.machine)} is told to shut down${formatDurationSuffix(action.durationUs)}.`
-    case 'pause':
-      return `${nameHost(action.machine)} is paused${formatDurationSuffix(action.durationUs)}.`
-    case 'kill':
-      return `${action.program} is killed on ${action.machine}${action.signal === 'SIGKILL' ? '' : ` with ${action.signal}`}.`
-    case 'start':
-      return `${action.program} is started on ${action.machine}.`
-    case 'promote':
-      return `A client asks to promote ${action.machine}.`
-    case 'remove-member':
-      return `A client asks to remove ${action.machine}.`
-    case 'discovery':
-      return action.state === 'up'
-        ? toSentence(formatRecovery(action))
-        : `The discovery service is unavailable${formatDurationSuffix(action.durationUs)}.`
-    case 'partition': {
-      const [first = [], second = []] = action.groups
-      if (action.groups.length === 2 && first.length + second.length === 2) {
-        return `${first[0]} and ${second[0]} are partitioned from each other${formatDurationSuffix(action.durationUs)}.`
-      }
-      if (action.groups.length === 2 && first.length === 1) {
-        return `${first[0]} is partitioned from the others${formatDurationSuffix(action.durationUs)}.`
-      }
-      return `The network is partitioned${formatDurationSuffix(action.durationUs)}: ${formatSides(action.groups)}.`
-    }
-    case 'etcdctl': {
-      const change = describeMemberRequest(action)
-      const { description, value, isQuoted } = describeEtcdctlCall(action)
-      const call = `${isQuoted ? 'runs ' : ''}${description}${value && `: ${value}`}`
-      return `${nameClient(state, action)} ${change === undefined ? call : `sends ${change}`}, and waits.`
-    }
-    default:
-      return toActionSentence(formatAction(action), action)
-  }
-}
-
-/**
- * Makes a sentence of a phrase about an action. It does not capitalize "etcd", or a machine or path that
- * the action refers to.
- */
-function toActionSentence(phrase: string, { kind: _, ...fields }: AppliedAction): string {
-  const [word] = phrase.split(' ')
-  const isName = word === 'etcd' || Object.values(fields).flat().includes(word)
-  return isName ? `${phrase}.` : toSentence(phrase)
-}
-
-const formatDurationSuffix = (durationUs: number | undefined): string =>
-  durationUs === undefined ? '' : ` for ${formatElapsed(durationUs)}`
-
-const toSentence = (phrase: string): string => `${capitalize(phrase)}.`
 
 /**
  * Joins the sentences that fit into one caption, and returns the last event that they describe.

@@ -82,7 +82,7 @@ function overlaps(a: Fault, b: Fault): boolean {
 
 /**
  * Finds the ends of other faults that one of the same kind, on the same hosts, outlasts. Crashes, stops
- * and pauses are left out, because `key-events.ts` and the lanes of `walk` describe those.
+ * and pauses are left out, because `step-captions.ts` and the lanes of `walk` describe those.
  */
 function findOtherHeals(events: Iterable<TraceRecord>, faults: FaultTimeline) {
   const texts = new Map<number, string>()

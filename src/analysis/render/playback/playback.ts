@@ -207,10 +207,9 @@ function listKeyEvents(
   history: ClusterHistory,
 ): readonly KeyEvent[] {
   const { machines, pauses, violations, skipped = [] } = source
-  const names = new Set(machines.map(({ name }) => name))
   return [
     ...pauses.map((t) => createSkipEvent(events, t)),
-    ...findKeyEvents(events, names, history, collectEvidence(violations)),
+    ...findKeyEvents(events, machines, history, collectEvidence(violations)),
     ...findStops(events, source, history),
     ...skipped.flatMap(({ seq: at, text }) =>
       events

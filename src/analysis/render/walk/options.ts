@@ -41,7 +41,9 @@ export interface WalkMachine {
   readonly name: string
   readonly ip: string
   readonly userData?: string | null
-  /** True for a host of clients, which is on from the start and whose lane shows no address. */
+  /** True if the machine is on from the start, and runs only the programs that steps start. */
+  readonly isBare?: boolean
+  /** True for a host of clients, whose lane shows no address. */
   readonly isAppHost?: boolean
 }
 

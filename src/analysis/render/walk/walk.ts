@@ -191,7 +191,7 @@ function captionKeyEvents(
   const firstAction = events.find(
     ({ t, event }) => t > 0 && event.kind === 'action.applied' && event.action.kind !== 'select',
   )
-  const keyEvents = findKeyEvents(events, new Set(machines.map(({ name }) => name)), history)
+  const keyEvents = findKeyEvents(events, machines, history)
   const later = keyEvents.filter(({ seq }) => seq >= (firstAction?.seq ?? 0))
   const boot = { seq: events[0]?.seq ?? 0, text: 'The machines boot.', endSeq: [] }
   return [boot, ...mergeKeyEvents(later)].map(({ seq, endSeq, text }, index) => ({

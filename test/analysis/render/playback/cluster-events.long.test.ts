@@ -9,8 +9,11 @@ import { parseText } from '../../../search/subjects.ts'
 /** Runs a scenario, and merges its key events into as few captions as possible. */
 function caption(text: string) {
   const run = runScenario(parseText(text))
-  const names = new Set(run.scenario.machines.map(({ name }) => name))
-  const keyEvents = findKeyEvents(run.trace, names, readClusterHistory(run.endState()?.world))
+  const keyEvents = findKeyEvents(
+    run.trace,
+    run.scenario.machines,
+    readClusterHistory(run.endState()?.world),
+  )
   return {
     run,
     sentences: keyEvents.map((one) => one.text).join('\n'),
@@ -93,4 +96,15 @@ duration: 14s`)
   expect(sentences).toContain('reads "t" (keys only): t.')
   expect(sentences).toContain('m2 is told to shut down.')
   expect(text).toContain('The request to add m9 times out, so its outcome is unknown.')
+})
+
+test.each([
+  ['[[m1], [m2, m3, m4, m5]]', 'm1 is partitioned from the others.'],
+  ['[[m1], [m2, m3]]', 'm1 is partitioned from m2, m3.'],
+])('the partition %s names the other side unless that is everyone else', (groups, sentence) => {
+  const { sentences } = caption(`cluster: 5
+steps: [{ at: 6s, partition: ${groups} }]
+duration: 7s`)
+
+  expect(sentences).toContain(sentence)
 })

@@ -93,7 +93,7 @@ test('generated captions keep the case of names', () => {
     ],
   })
 
-  expect(findKeyEvents(trace, new Set(['m1'])).map(({ text }) => text)).toEqual(
+  expect(findKeyEvents(trace, [{ name: 'm1' }]).map(({ text }) => text)).toEqual(
     expect.arrayContaining([
       'A client reads /job: key not found.',
       'A client reads /job, and waits.',
@@ -112,7 +112,7 @@ test('generated captions describe a fault and its end without its ID', () => {
       { at: '9s', 'full-disk': 'm1', as: 'other-id', duration: '1ms' },
     ],
   })
-  const texts = findKeyEvents(trace, new Set(['m1', 'm2'])).map(({ text }) => text)
+  const texts = findKeyEvents(trace, [{ name: 'm1' }, { name: 'm2' }]).map(({ text }) => text)
 
   expect(texts).toContain('The partition heals: m1 | m2.')
   expect(texts).toContain('Healed: the disk of m1 is full.')

@@ -192,13 +192,12 @@ export function Requests({ layout, content: { requests } }: PartProps) {
   const share = room / requests.length
   return (
     <>
-      {ordered.map(({ id, request, sender, via, state }, place) => {
-        const lines = [
-          `${sender} ${request.replace(/^((?:etcdctl|curl) .*?)(?: --.*)?$/, 'runs $1')}`,
-          `${OPERATION_MARKS[state.kind]} ${state.text}`,
-        ]
-        const longest = Math.max(...lines.map(({ length }) => length))
-        const width = Math.min(share - 16, longest * CHAR + 32)
+      {ordered.map(({ id, request, sender, hasOwnName, via, state }, place) => {
+        const action = request.replace(/^((?:etcdctl|curl) .*?)(?: --.*)?$/, 'runs $1')
+        const title = `${sender} ${action}`
+        const result = `${OPERATION_MARKS[state.kind]} ${state.text}`
+        const width = Math.min(share - 16, Math.max(title.length, result.length) * CHAR + 32)
+        const lines = [title.length * CHAR > width && !hasOwnName ? action : title, result]
         const x = place * share + clamp({ width: share }, targetOf(via) - place * share, width)
         const tail = Math.max(x - width / 2 + 12, Math.min(x + width / 2 - 12, targetOf(via)))
         return (
@@ -212,11 +211,7 @@ export function Requests({ layout, content: { requests } }: PartProps) {
                 y={top.requests + 36 + 27 * position}
                 {...(position > 0 && squeeze(line, width - 16, CHAR + 1))}
               >
-                {truncate(
-                  line.length * CHAR > width ? line.replace(/^a client (on \S+ )?/, '') : line,
-                  width,
-                  CHAR - 1,
-                )}
+                {truncate(line, width, CHAR - 1)}
               </text>
             ))}
             {via !== '' && (
