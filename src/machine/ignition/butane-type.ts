@@ -62,13 +62,10 @@ export function schemaForGeneration(
   type: ButaneStruct,
   generation: SchemaGeneration,
 ): ButaneStruct {
-  const known = type.fields.filter((defineField) => defineField.since <= generation)
+  const known = type.fields.filter((field) => field.since <= generation)
   return {
     ...type,
-    fields: known.map((defineField) => ({
-      ...defineField,
-      type: typeForGeneration(defineField.type, generation),
-    })),
+    fields: known.map((field) => ({ ...field, type: typeForGeneration(field.type, generation) })),
   }
 }
 
