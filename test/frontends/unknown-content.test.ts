@@ -152,5 +152,6 @@ test.each([
 
   expect(boot(butane(sections)).starts).toBe(false)
   expect(out).toContain('Run `butane --files-dir DIR` first')
+  expect(out).toContain('[BUTANE_LOCAL_FILE]')
   expect(err).toContain('1 error, no warnings')
 })

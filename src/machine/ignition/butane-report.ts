@@ -14,6 +14,8 @@ export interface ButaneEntry {
   readonly path: ButanePath
   /** True if the entry refers to the last key of the path rather than to its value. */
   readonly isKey?: boolean
+  /** True if the value names a local file that cannot be read. */
+  readonly isLocalFile?: boolean
   readonly message: string
 }
 

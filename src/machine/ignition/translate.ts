@@ -29,7 +29,7 @@ const NO_FILES =
   'local file paths are relative to a files directory that must be specified with -d/--files-dir'
 
 /** Takes the place of `NO_FILES`, because the config is valid and only etcdsim cannot use it. */
-export const LOCAL_NOT_READ =
+const LOCAL_NOT_READ =
   'etcdsim does not read local units, trees or configs. Run `butane --files-dir DIR` first.'
 
 /**
@@ -78,7 +78,8 @@ function translateStruct(
     else if (state.asUpstream || path[0] === 'systemd' || path[1] === 'config')
       reportLocalFile(state, at)
     if (field.name === 'local' && value.kind === 'string') {
-      // Like the data URL that Butane writes, this scheme allows no `http_headers`.
+      // A remote source keeps local files out of Ignition's checks, which know only URLs. Like the
+      // data URL that Butane writes, this scheme allows no `http_headers`.
       const source = `tftp://files-dir/${encodeURIComponent(value.value)}`
       fields.set('source', { kind: 'string', value: source })
     }
@@ -117,7 +118,8 @@ function translateValue(
 }
 
 function reportLocalFile(state: TranslationState, path: ButanePath): void {
-  state.entries.push({ kind: 'error', path, message: state.asUpstream ? NO_FILES : LOCAL_NOT_READ })
+  const message = state.asUpstream ? NO_FILES : LOCAL_NOT_READ
+  state.entries.push({ kind: 'error', path, isLocalFile: true, message })
 }
 
 /** An output unit and its source path: a unit, or a filesystem's `with_mount_unit`. */

@@ -21,6 +21,7 @@ const LEGACY_KEYS: ReadonlyMap<string, string> = new Map([
 /** Converts an entry of Butane's report to an issue with a hint. */
 export function reportEntryToIssue(schema: ButaneStruct, entry: ButaneEntry): IssueText {
   if (entry.isKey === true) return { ...unusedKey(schema, entry), severity: entry.kind }
+  if (entry.isLocalFile === true) return localFile(entry)
   return valueEntryToIssue(entry)
 }
 
@@ -29,6 +30,13 @@ export function valueEntryToIssue(entry: ButaneEntry): IssueText {
   const report = entry.message
   return { severity: entry.kind, ...describeButaneReport(report) }
 }
+
+const localFile = ({ kind, message }: ButaneEntry): IssueText => ({
+  severity: kind,
+  code: 'LOCAL_FILE',
+  message,
+  hint: 'Use the Ignition file that it prints as the user-data. A merged config is not applied, so copy its entries into this one if etcd needs them.',
+})
 
 function unusedKey(schema: ButaneStruct, { path }: ButaneEntry): IssueText {
   const name = String(path.at(-1))

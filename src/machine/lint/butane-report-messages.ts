@@ -2,7 +2,6 @@
 
 import type { Issue } from '../../base/errors.ts'
 import { capitalize } from '../../base/text/capitalize.ts'
-import { LOCAL_NOT_READ } from '../ignition/translate.ts'
 
 /**
  * Maps a Butane or Ignition message to our code, message and hint. The code has no format prefix.
@@ -87,12 +86,6 @@ const REPORT_MAPPINGS: readonly ReportMapping[] = [
     pattern: /^only one of the following/,
     code: 'TWO_SOURCES',
     hint: 'Keep one of the keys and remove the others.',
-  },
-  {
-    pattern: /^etcdsim does not read local/,
-    code: 'LOCAL_FILE',
-    message: LOCAL_NOT_READ,
-    hint: 'Use the Ignition file that it prints as the user-data. A merged config is not applied, so copy its entries into this one if etcd needs them.',
   },
   {
     pattern: /^path conflicts with systemd/,
