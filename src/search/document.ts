@@ -10,6 +10,7 @@ import { parseYaml, toPlainValue, type YamlPath } from '../base/text/yaml.ts'
 import { appendYaml, removeYaml, setYaml } from '../base/text/yaml-edit.ts'
 import type { SimTime } from '../base/time.ts'
 import { toSimError } from '../harness/scenario/build.ts'
+import { hasUserData } from '../harness/scenario/launches.ts'
 import { type ParseOptions, parseScenario, stripByteOrderMark } from '../harness/scenario/parse.ts'
 import { getRegistryNames } from '../harness/scenario/registry-names.ts'
 import type { Scenario, ScenarioStep } from '../harness/scenario/scenario.ts'
@@ -62,7 +63,7 @@ export function documentFromText(written: string, options: ParseOptions): Scenar
     files: new Map(),
   }
   // An edit may remove the user-data that implies the version.
-  const isImplied = !('etcd-version' in input) && JSON.stringify(input).includes('"user-data":')
+  const isImplied = !('etcd-version' in input) && hasUserData(parsed)
   const needsVersion = isImplied || options.etcdVersion !== undefined
   return edit(document, needsVersion ? [set(['etcd-version'], etcdVersion)] : [])
 }

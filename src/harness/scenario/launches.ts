@@ -51,6 +51,15 @@ export function listLaunches(
   return launches
 }
 
+/** Whether a machine, one of its datasources or a step has user-data. */
+export const hasUserData = ({ machines, steps }: Pick<Scenario, 'machines' | 'steps'>): boolean =>
+  machines
+    .flatMap((machine) => [machine, ...(machine.datasources ?? [])])
+    .some(({ userData }) => userData !== null) ||
+  steps
+    .flatMap(({ actions }) => actions.map(withoutTrigger))
+    .some((action) => 'change' in action && action.change?.userData !== undefined)
+
 /** Settings that etcd rejects may serve it, because they may lack a value that only a boot supplies. */
 export function mayServeV2({ etcdVersion, args, env, files }: Launch): boolean {
   if (!capabilitiesOf(etcdVersion).hasV2Api) return false

@@ -13,6 +13,7 @@ import { cloudConfig } from '../../frontends/cloud-config.ts'
 const read = (name: string) => readFileSync(`scenarios/boot/user-data/${name}.yaml`, 'utf8')
 const COREOS = read('new-cluster.cloud-config')
 const FLATCAR = read('flatcar-document.butane')
+const M1 = 'name: m1, private-ipv4: 10.10.10.1, public-ipv4: 203.0.113.1'
 const IMAGE = 'quay.io/coreos/etcd'
 const DOCKER = 'ExecStart=/usr/bin/docker run --net=host'
 
@@ -174,6 +175,20 @@ test('a document keeps its version when shrinking removes the user-data', () => 
   expect(resolveDocument(edit(document, [remove(['cluster', 'user-data'])])).etcdVersion).toBe(
     '0.4',
   )
+})
+
+test.each([
+  ['3.5', `machines: [{ ${M1}, datasources: [{ provider: ec2, user-data: new }] }]`],
+  ['3.6', 'cluster: { size: 2, user-data: new }\nmachines: [{ name: m2, user-data: other }]'],
+  ['3.5', `machines: [{ ${M1} }]\nsteps: [{ at: 0s, boot: { machine: m1, user-data: new } }]`],
+  [undefined, 'cluster: 1\nmachines: [{ name: m1, etcd: { files: { user-data: a } } }]'],
+])('a document states the version %s for %s', (version, text) => {
+  const options = {
+    file: 'a.yaml',
+    read: (name: string) => image(name === 'new' ? 'v3.5.0' : 'v3.7.0'),
+  }
+
+  expect(documentFromText(`duration: 1s\n${text}\n`, options).input['etcd-version']).toBe(version)
 })
 
 describe('the options of a container', () => {

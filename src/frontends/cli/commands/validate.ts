@@ -9,6 +9,7 @@ import type { NotSimulatedWarning } from '../../../harness/engine/not-simulated.
 import { Simulation } from '../../../harness/engine/simulation.ts'
 import { IncludedFiles, readDocument } from '../../../harness/files/load-scenario.ts'
 import { scenario as buildScenario } from '../../../harness/scenario/build.ts'
+import { hasUserData } from '../../../harness/scenario/launches.ts'
 import { detectDocumentKind, lintDocument } from '../../../harness/scenario/lint-document.ts'
 import { parseScenario } from '../../../harness/scenario/parse.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
@@ -153,7 +154,9 @@ function findNotSimulatedSettings(file: string, raw: string): readonly Issue[] {
         : provisionOneMachine(file, raw)
     const { machines, steps, endsAt, allowedSkips } = scenario
     const settings = JSON.stringify([machines, steps.map(({ actions }) => actions)])
-    if (allowedSkips === undefined && !mayHaveNotSimulated(settings)) return []
+    // The files of user-data can be encoded, so its text does not show which settings it has.
+    const mayWarn = hasUserData(scenario) || mayHaveNotSimulated(settings)
+    if (allowedSkips === undefined && !mayWarn) return []
     const lastAt = Math.max(
       ...steps.map(({ at }) => at),
       ...machines.map(({ bootAt }) => bootAt ?? 0),
@@ -192,11 +195,9 @@ function provisionOneMachine(userDataFile: string, userData: string): Scenario {
 /** Matches the flags of etcd 0.4 that are not simulated, also as variables and keys. */
 const NOT_SIMULATED_ON_04 = new RegExp(NOT_SIMULATED_FLAGS.join('|').replaceAll('-', '[-_]'), 'i')
 
-/** User-data always may, because its files can be encoded. So may a data directory. */
+/** Any data directory may be one that a reboot empties. */
 const mayHaveNotSimulated = (text: string): boolean =>
-  /"userData":"|data[-_]dir/i.test(text) ||
-  mentionsNotSimulated(text) ||
-  NOT_SIMULATED_ON_04.test(text)
+  /data[-_]dir/i.test(text) || mentionsNotSimulated(text) || NOT_SIMULATED_ON_04.test(text)
 
 const toIssue = (file: string, warning: NotSimulatedWarning): Issue => ({
   severity: 'warning',
