@@ -191,6 +191,19 @@ test.each([
   expect(documentFromText(`duration: 1s\n${text}\n`, options).input['etcd-version']).toBe(version)
 })
 
+test('user-data in a `steps-file` implies the version and the discovery URL', () => {
+  const step = JSON.stringify({ at: '0s', boot: { machine: 'm1', 'user-data': 'old' } })
+  const load = (steps: string) =>
+    parseScenario(`duration: 1s\ndiscovery: {}\nmachines: [{ ${M1} }]\n${steps}\n`, {
+      file: 'a.yaml',
+      read: (name) => (name === 'old' ? COREOS : step),
+    })
+  const { etcdVersion, discovery } = load('steps-file: a.ndjson')
+
+  expect.soft(etcdVersion).toBe('0.4')
+  expect(discovery).toEqual(load(`steps: [${step}]`).discovery)
+})
+
 describe('the options of a container', () => {
   test.each([
     '--no-healthcheck',

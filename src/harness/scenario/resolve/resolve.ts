@@ -92,7 +92,12 @@ export function resolveScenario(
   const warnings: ScenarioIssue[] = []
   const { known, locate, read } = options
   const readBytes = options.readBytes ?? ((path) => tryEncode(read(path)))
-  const etcdVersion = resolveEtcdVersion(errors, shape, (text) => peekUserData(read, text))
+  const stepShapes = [
+    ...(shape.steps ?? []),
+    ...readStepsFile({ errors, readBytes }, shape['steps-file']),
+  ]
+  const withAllSteps = { ...shape, steps: stepShapes }
+  const etcdVersion = resolveEtcdVersion(errors, withAllSteps, (text) => peekUserData(read, text))
   const initialContext: ResolveContext = {
     errors,
     warnings,
@@ -106,8 +111,7 @@ export function resolveScenario(
     readBytes,
   }
   const { service = null, address } =
-    resolveDiscovery(initialContext, shape, (text) => peekUserData(read, text)) ?? {}
-  const stepShapes = [...(shape.steps ?? []), ...readStepsFile(initialContext, shape['steps-file'])]
+    resolveDiscovery(initialContext, withAllSteps, (text) => peekUserData(read, text)) ?? {}
   const cluster =
     shape.cluster === undefined
       ? undefined
@@ -462,7 +466,10 @@ function validateSchedule(context: ResolveContext, endsAt: number, schedule: Sch
  * Reads a steps file with one JSON object per line. Recorded sessions have too many steps to parse
  * quickly as YAML. Only the first invalid line is reported.
  */
-function readStepsFile(context: ResolveContext, file: string | undefined): readonly StepShape[] {
+function readStepsFile(
+  context: Pick<ResolveContext, 'errors' | 'readBytes'>,
+  file: string | undefined,
+): readonly StepShape[] {
   if (file === undefined) return []
   const path: DocumentPath = ['steps-file']
   const bytes = readIncludedFile(context, path, file, context.readBytes) ?? ''
