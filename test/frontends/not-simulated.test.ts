@@ -90,7 +90,6 @@ describe.each([
     HOSTS,
     '{"ignition":{"version":"3.0.0"},"storage":{"files":[{"path":"/etc/hosts","contents":{"source":"https://a/b"}}]}}\n',
   ],
-  ['coreos.etcd2', ETCD2, '#cloud-config\ncoreos: { etcd2: { name: a } }\n'],
   [
     'etcd2.service',
     ETCD2,
@@ -111,8 +110,12 @@ describe.each([
   })
 })
 
-test('does not warn about an etcd2.service that is masked', async () => {
-  const text = '#cloud-config\ncoreos: { units: [{ name: etcd2.service, mask: true }] }\n'
+test.each([
+  'units: [{ name: etcd2.service, mask: true }]',
+  'etcd2: { name: a }',
+  'etcd2: { name: a }, units: [{ name: etcd.service, command: start }]',
+])('does not warn about an etcd 2 that never starts: %s', async (sections) => {
+  const text = `#cloud-config\ncoreos: { ${sections} }\n`
 
   expect(await etcdsim('validate', writeTempFile('a.yaml', text))).toMatchObject({ out: '' })
 })

@@ -27,12 +27,6 @@ const HOSTS: Omission = {
   fix: 'To make a hostname resolve, list it under "names" of its machine in the scenario, and remove the file',
 }
 
-/** The files that affect etcd on a real machine, but not in the same way on a simulated one. */
-const FILES: readonly (readonly [path: RegExp, omission: Omission])[] = [
-  [/^\/etc\/hosts$/, HOSTS],
-  [/\/etcd2\.service\.d\//, ETCD2],
-]
-
 interface Finding extends Omission {
   /** True if its machine starts a recognized etcd, which may fail to start only because this is skipped. */
   readonly isBesideEtcd?: boolean
@@ -100,9 +94,7 @@ export class NotSimulatedSettings implements WorldSink {
     if (event.kind === 'etcd.not-simulated')
       for (const { name, what = name } of event.settings) this.add({ item: name, what })
     if (event.kind !== 'config.files-written') return
-    for (const [pattern, omission] of FILES) {
-      if (event.paths.some((path) => pattern.test(path))) this.add(omission)
-    }
+    if (event.paths.includes('/etc/hosts')) this.add(HOSTS)
     this.examineUserData(event)
   }
 
