@@ -327,17 +327,26 @@ const idle: Command = {
   },
 }
 
+/**
+ * Returns the machines that may restart. Beside a late joiner of etcd 0.4 that is only the joiner, because
+ * it can stay behind a leader that restarts: see the known bug `stuck-snapshotting`.
+ */
+const listRestartable = ({ canRestartAll, running, joinedBySnapshot }: Life): readonly string[] =>
+  running.filter((machine) => canRestartAll || joinedBySnapshot.has(machine))
+
 /** A proxy, and members with a log, need no discovery service, and those of etcd 3.x never contact it again. */
 export const restart: Command = {
+  applies: (life) => listRestartable(life).length > 0,
   write(life) {
     if (life.random.chance(65)) fillLog(life)
-    const { random, setup, running, now: start } = life
-    const maxCount = life.canRestartAll ? running.length : 1
+    const { random, setup, now: start } = life
+    const candidates = listRestartable(life)
+    const maxCount = life.canRestartAll ? candidates.length : 1
     const count = random.chance(70) ? maxCount : random.between(1, maxCount)
     // After a fallback, the data directory is that of both a member and a proxy, and unusable.
     const proxy =
       life.proxy && setup.proxyMode !== 'off' && random.chance(50) ? [life.proxy.machine] : []
-    const machines = [...random.shuffle(running).slice(0, count), ...proxy]
+    const machines = [...random.shuffle(candidates).slice(0, count), ...proxy]
     // A process of etcd 0.4 that starts without the service never refreshes its registration.
     if (setup.hasToken && random.chance(50)) {
       life.do({ discovery: 'refusing', duration: '15s' })
