@@ -157,6 +157,15 @@ export function toRpcStatus(name: RpcErrorName): RpcStatus {
 }
 
 /**
+ * Returns true if a status is one of the named errors. Many errors share a code and the protocol
+ * carries no name, so this compares the text, as etcd's own client does.
+ *
+ * Source: etcd v3.4.23, api/v3rpc/rpctypes/error.go, Error.
+ */
+export const isRpcError = ({ text }: RpcStatus, ...names: readonly RpcErrorName[]): boolean =>
+  names.some((name) => toRpcStatus(name).text === text)
+
+/**
  * Returns the server's internal message for an error, used in logs and wherever etcd does not
  * translate it.
  */

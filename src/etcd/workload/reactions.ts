@@ -1,12 +1,7 @@
 // How the clients of a workload react to a v3 response or error: they record what they learned from
 // it (`Knowledge` in call.ts), and may make a follow-up call.
 
-import {
-  internalErrorMessage,
-  type RpcErrorName,
-  type RpcStatus,
-  toRpcStatus,
-} from '../api/errors.ts'
+import { internalErrorMessage, isRpcError, type RpcStatus } from '../api/errors.ts'
 import type { MethodName, RequestOf, ResponseOf } from '../api/methods.ts'
 import type { Message, MessageInit } from '../api/schema.ts'
 import {
@@ -105,26 +100,19 @@ export function reactToResponse(
   )
 }
 
-/**
- * Returns true if a failure is one of the named errors. Like etcd's own client, it identifies
- * errors by their text.
- */
-export const isError = (failure: RpcStatus, ...names: readonly RpcErrorName[]): boolean =>
-  names.some((name) => toRpcStatus(name).text === failure.text)
-
 /** The Maintenance service of etcd 3.4 returns this error without translating it. */
 export const lacksCredentials = (failure: RpcStatus): boolean =>
-  isError(failure, 'user-name-empty') || failure.text === internalErrorMessage('user-name-empty')
+  isRpcError(failure, 'user-name-empty') || failure.text === internalErrorMessage('user-name-empty')
 
 /**
  * Returns the calls with which a client recovers from an error: authenticating again, reclaiming
  * space or continuing the auth setup.
  */
 export function reactToError(context: CallContext, call: Rpc, failure: RpcStatus): readonly Call[] {
-  if (isError(failure, 'invalid-token', 'user-name-empty')) return [authenticate(context.client)]
-  if (isError(failure, 'no-space'))
+  if (isRpcError(failure, 'invalid-token', 'user-name-empty')) return [authenticate(context.client)]
+  if (isRpcError(failure, 'no-space'))
     return context.random.chance(25) ? reclaimSpace(context, call) : []
-  return isError(failure, 'user-exists', 'role-exists') ? continueAuthSetup(context, call) : []
+  return isRpcError(failure, 'user-exists', 'role-exists') ? continueAuthSetup(context, call) : []
 }
 
 function continueAuthSetup({ known }: CallContext, call: Call): readonly Call[] {

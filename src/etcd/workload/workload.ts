@@ -13,6 +13,7 @@
 import { Random } from '../../base/random.ts'
 import { type Micros, ms, type SimTime, seconds } from '../../base/time.ts'
 import type { GrpcBody } from '../../sim/network/http.ts'
+import { isRpcError } from '../api/errors.ts'
 import { parseV3Response } from '../client/v3-call.ts'
 import {
   ALARM_CALLS,
@@ -41,7 +42,7 @@ import {
   nextJoinerStart,
   removeAbsentLearner,
 } from './operator.ts'
-import { isError, lacksCredentials, reactToError, reactToResponse } from './reactions.ts'
+import { lacksCredentials, reactToError, reactToResponse } from './reactions.ts'
 import { learnFromKeysResponse, V2_CALLS, V2_TTL_CALLS, V2_WATCH_CALLS } from './v2.ts'
 
 const GENERATORS: Readonly<Record<WorkloadFeature, CallGenerator>> = {
@@ -331,13 +332,13 @@ function react(
   const { messages, failure } = parseV3Response(call.method, grpc)
   const last = messages.at(-1)
   if (failure !== undefined) {
-    if (isError(failure, 'auth-not-enabled', 'invalid-token'))
+    if (isRpcError(failure, 'auth-not-enabled', 'invalid-token'))
       updateClient(workload, client, { token: '' })
     // The audit accepts a `compacted` error, because a compaction whose client timed out may have
     // succeeded without the workload knowing. Its lease may exist from an earlier attempt.
-    if (isAudit && isError(failure, 'compacted', 'lease-exists')) return { isOk: true, next: [] }
+    if (isAudit && isRpcError(failure, 'compacted', 'lease-exists')) return { isOk: true, next: [] }
     if (acceptsRefusal && lacksCredentials(failure)) return { isOk: true, next: [] }
-    const isFull = isAudit && isError(failure, 'no-space')
+    const isFull = isAudit && isRpcError(failure, 'no-space')
     return {
       isOk: false,
       next: isFull ? reclaimSpace(context, call) : reactToError(context, call, failure),
