@@ -1,6 +1,7 @@
 import type { EtcdVersion } from '../../base/version.ts'
 import type { Task } from './command-step.ts'
 import type { FlagSet } from './flags.ts'
+import type { MemberReference } from './id-variables.ts'
 
 /** The parsed arguments and environment of a command. All strings are byte strings. */
 export interface Invocation {
@@ -17,6 +18,8 @@ export interface Invocation {
    * can refer to it.
    */
   readonly leaseId: string
+  /** The machine that was named in place of the command's member ID. */
+  readonly memberReference: MemberReference | undefined
   /** Runs a subprocess, as in `etcdctl lock NAME COMMAND...`. */
   readonly execute: (args: readonly string[]) => Task
 }

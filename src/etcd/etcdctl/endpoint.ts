@@ -269,7 +269,7 @@ function disarm(
 }
 
 /** Source: etcd v3.4.23, etcdctl/ctlv3/command/move_leader_command.go. */
-function moveLeader({ args, endpoints }: Invocation): Task {
+function moveLeader({ args, endpoints, memberReference }: Invocation): Task {
   const [text, ...more] = args
   if (text === undefined || more.length > 0) {
     return exitWithBadArgs('move-leader command needs 1 argument')
@@ -300,6 +300,7 @@ function moveLeader({ args, endpoints }: Invocation): Task {
     )
   return resolveMemberId(
     text,
+    memberReference,
     (target) => find(target, endpoints),
     (message) => message,
   )

@@ -46,33 +46,27 @@ interface VariableScope {
  * ID of the member that runs on it, and a `member add` step that of the member that it has added. Both
  * stay as they are if there is no such member. Validation admits only one other kind of name: a step
  * that grants a lease, which becomes the lease's ID.
- *
- * @param looksUpMembers True if the command takes a member ID. A machine then becomes a
- *   `MemberReference` in text form, so that a member that is not running can be found too.
  */
-export const expandIdVariables = (
-  text: string,
-  scope: VariableScope,
-  looksUpMembers: boolean,
-): string =>
+export const expandIdVariables = (text: string, scope: VariableScope): string =>
   text.replace(ID_VARIABLE, (variable, name: string) => {
     const machine = scope.findMachine(name)
-    if (machine !== undefined && looksUpMembers)
-      return [variable, machine.memberId ?? '', ...machine.hosts].join(',')
     if (machine !== undefined) return machine.memberId ?? variable
     if (name === REVISION_VARIABLE) return String(scope.getRevision())
     if (scope.addedMembers.has(name)) return scope.addedMembers.get(name) ?? variable
     return deriveLeaseId(name)
   })
 
-/** A machine name given in place of a member ID. The command looks the ID up in the member list. */
-interface MemberReference extends MachineIdentity {
+/**
+ * A machine given in place of a member ID. The command looks the ID up in the member list, so that
+ * it also finds a member that is not running.
+ */
+export interface MemberReference extends Pick<MachineIdentity, 'hosts'> {
   readonly machine: string
 }
 
-/** Parses a machine's reference from `expandIdVariables`. Returns undefined for any other text. */
-export function parseMemberReference(text: string): MemberReference | undefined {
-  const [variable = '', memberId, ...hosts] = text.split(',')
-  if (!variable.startsWith('$') || memberId === undefined) return undefined
-  return { machine: variable.slice(1), memberId: memberId || undefined, hosts }
+/** Returns the reference if an argument is exactly the variable of a machine. */
+export function toMemberReference(arg: string, scope: VariableScope): MemberReference | undefined {
+  const [machine = ''] = findIdVariables(arg)
+  const identity = arg === `$${machine}` ? scope.findMachine(machine) : undefined
+  return identity && { machine, hosts: identity.hosts }
 }

@@ -7,7 +7,7 @@ import { parseGoDuration } from '../../base/go/duration.ts'
 import { type Micros, seconds } from '../../base/time.ts'
 import { replaceMemberVariable } from '../../etcd/client/v2-requests.ts'
 import { readCommand } from '../../etcd/etcdctl/command-line.ts'
-import { deriveLeaseId, parseMemberReference } from '../../etcd/etcdctl/id-variables.ts'
+import { deriveLeaseId } from '../../etcd/etcdctl/id-variables.ts'
 import { isAvailable } from '../../etcd/etcdctl/versions.ts'
 import { getLifetime } from '../../world/actions/action-properties.ts'
 import type { Plan, PlannedRequest } from './plan.ts'
@@ -144,9 +144,8 @@ export class Clients {
     )
     // Resolve `$machine` to a member ID with `member list`.
     const lookup = request.voterUrl ? { ...action, endpoints: [request.voterUrl] } : action
-    for (const [index, arg] of args.entries()) {
-      const reference = parseMemberReference(arg)
-      if (reference === undefined) continue
+    const reference = request.expanded?.memberReference
+    if (reference !== undefined) {
       // Unlike the simulator's lookup, `member list` needs a quorum from 3.5 on. 3.6 can do without.
       const local = isAvailable('member list --consistency', request.version)
         ? ['--consistency=s']
@@ -159,7 +158,7 @@ export class Clients {
         rows.find(([, , , urls = '']) =>
           urls.split(',').some((url) => reference.hosts.includes(hostOf(url))),
         ) ?? rows.find(([, , name]) => name === reference.machine)
-      args[index] = found?.[0] ?? reference.memberId ?? `$${reference.machine}`
+      if (found?.[0] !== undefined) args[args.lastIndexOf(positionals[0] ?? '')] = found[0]
     }
     const file = command?.startsWith('snapshot') ? positionals[0] : undefined
     const { sandbox } = this.context

@@ -32,6 +32,7 @@ import {
   isDisruptive,
   isRequestAction,
 } from '../../world/actions/action-properties.ts'
+import type { ExpandedCommand } from '../../world/actions/clients.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
 import type { Process } from '../../world/processes/processes.ts'
@@ -76,7 +77,7 @@ export interface PlannedRequest extends Lifetime {
   /** The version of etcdctl. */
   readonly version: EtcdVersion
   /** The arguments and the input of etcdctl, with the values that their variables had in the simulator. */
-  readonly expanded: { readonly args: readonly string[]; readonly input: string } | undefined
+  readonly expanded: ExpandedCommand | undefined
   /** If the request goes to a learner, which lists no members: the client URL of a voter. */
   readonly voterUrl: string | undefined
   readonly label: string

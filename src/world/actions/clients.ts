@@ -8,7 +8,12 @@ import {
 } from '../../etcd/client/raw-request.ts'
 import { replaceMemberVariable } from '../../etcd/client/v2-requests.ts'
 import { type CommandName, readCommand } from '../../etcd/etcdctl/command-line.ts'
-import { expandIdVariables, type MachineIdentity } from '../../etcd/etcdctl/id-variables.ts'
+import {
+  expandIdVariables,
+  type MachineIdentity,
+  type MemberReference,
+  toMemberReference,
+} from '../../etcd/etcdctl/id-variables.ts'
 import type { EtcdctlOptions } from '../../etcd/etcdctl/process-io.ts'
 import { etcdctl } from '../../etcd/etcdctl/program.ts'
 import { findLeader, findNewestMember } from '../../sim/host/cluster-status.ts'
@@ -92,11 +97,12 @@ const MEMBER_ID_COMMANDS: ReadonlySet<CommandName | undefined> = new Set([
   'move-leader',
 ] as const)
 
-/** Returns the arguments and the input of a command, with the present values of their variables. */
-export function expandCommand(
-  core: Core,
-  action: Of<'etcdctl'>,
-): Pick<Of<'etcdctl'>, 'args' | 'input'> {
+/** The arguments and the input of a command, with the present values of their variables. */
+export interface ExpandedCommand extends Pick<Of<'etcdctl'>, 'args' | 'input'> {
+  readonly memberReference?: MemberReference | undefined
+}
+
+export function expandCommand(core: Core, action: Of<'etcdctl'>): ExpandedCommand {
   const { args, input, keyRequest } = action
   if (keyRequest !== undefined) return { args, input }
   const findMachine = (name: string): MachineIdentity | undefined => {
@@ -110,14 +116,16 @@ export function expandCommand(
   }
   const getRevision = () => findLeader(listRunningMembers(core))?.view.keys().v3?.revision ?? 0
   const scope = { findMachine, getRevision, addedMembers: core.addedMembers }
-  const looksUpMembers = MEMBER_ID_COMMANDS.has(readCommand(action).name)
-  const expand = (text: string) => expandIdVariables(text, scope, looksUpMembers)
-  return { args: args.map(expand), input: expand(input) }
+  const { name, positionals } = readCommand(action)
+  const memberReference = MEMBER_ID_COMMANDS.has(name)
+    ? toMemberReference(positionals[0] ?? '', scope)
+    : undefined
+  const expand = (text: string) => expandIdVariables(text, scope)
+  return { args: args.map(expand), input: expand(input), memberReference }
 }
 
 export function runEtcdctl(core: Core, action: Of<'etcdctl'>): void {
   const { id, tool, from, limitUs, keyRequest } = action
-  const { args, input } = expandCommand(core, action)
   const endpoints = action.endpoints.map((url) => url.replace('http://', ''))
   const unexpanded = { ...(tool && { tool }), args: action.args, input: action.input }
   const { etcdVersion } = core.machineByName(from)
@@ -126,8 +134,7 @@ export function runEtcdctl(core: Core, action: Of<'etcdctl'>): void {
     tool,
     etcdVersion,
     unexpanded,
-    args,
-    input,
+    ...expandCommand(core, action),
     endpoints,
     limitUs,
     keyRequest,
