@@ -76,6 +76,17 @@ duration: 1s`)
     },
   )
 
+  test.each(['join', 'promote', 'remove-member', 'replace-member'])(
+    'cannot be named by %s',
+    (step) => {
+      const text = `cluster: 1\nhosts: [alice]\nsteps:\n  - { at: 5s, ${step}: alice }\nduration: 9s`
+
+      expect(() => parse(text)).toThrow(
+        /hosts.yaml:4:\d+: "alice" is a host of clients.* declare a spare/,
+      )
+    },
+  )
+
   test('need a valid name and a free address', () => {
     const scenario = parse('cluster: 1\nduration: 1s')
     const names = Array.from({ length: 255 }, (_, index) => `app${index + 1}`)

@@ -102,6 +102,11 @@ const ISSUES = {
     hint: () =>
       'Name a machine. The hosts of the service take the steps of power, processes, disks and clocks, such as "crash", "kill" and "wipe".',
   }),
+  SCENARIO_NOT_FOR_CLIENT_HOST: defineIssue<{ name: string }>({
+    message: (d) => `"${d.name}" is a host of clients, which cannot be a member of the cluster.`,
+    hint: () =>
+      'Name a machine. To have one that joins later, declare a spare, as in `cluster: { size: 3, spares: 1 }`.',
+  }),
   SCENARIO_UNKNOWN_JOINER: defineIssue<{ name: string }>({
     message: (d) => `Unknown machine "${d.name}".`,
     hint: () =>

@@ -2,6 +2,7 @@ import type * as z from 'zod'
 import type { EtcdVersion } from '../../../base/version.ts'
 import type { Action, Fault } from '../../../world/actions/action.ts'
 import { hasProperty } from '../../../world/actions/action-properties.ts'
+import { isMemberChange } from '../../../world/actions/member-changes.ts'
 import type { MachineConfig } from '../../../world/config.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { createIssue, type DocumentPath } from '../errors/issues.ts'
@@ -68,7 +69,7 @@ export const defineShorthandStep = <S extends z.ZodType>(definition: StepResolve
 
 /**
  * Validates one name or a list of names, and creates an action for each. A name may be that of a host
- * of the discovery service, if the action applies to such a host.
+ * of the discovery service, if the action applies to such a host. A host of clients cannot be a member.
  */
 export function forEachMachine(
   { context, path }: StepContext,
@@ -78,7 +79,9 @@ export function forEachMachine(
   return locateNames(path, names).map(([at, name]) => {
     const action = createAction(name)
     const changesSettings = 'change' in action
-    if (!isDiscoveryHost(name)) validateMachineName(context, at, name)
+    if (isMemberChange(action) && context.machines.get(name)?.isAppHost)
+      context.errors.push(createIssue('SCENARIO_NOT_FOR_CLIENT_HOST', at, { name }))
+    else if (!isDiscoveryHost(name)) validateMachineName(context, at, name)
     else if (hasProperty(action, 'any-host') && !changesSettings)
       validateServiceHost(context, at, name)
     else context.errors.push(createIssue('SCENARIO_NOT_FOR_SERVICE', at, { name }))
