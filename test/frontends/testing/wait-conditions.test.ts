@@ -129,6 +129,23 @@ describe('data', () => {
     await world.eventually({ store: { '/a': 'x' }, on: world.machines }, SOON)
   })
 
+  longTest(
+    'a member is expected to catch up while the etcd of a majority is in a restart loop',
+    () =>
+      expect(
+        simulate(3, { seed: 1 }, async (world) => {
+          const leader = world.leader ?? ''
+          const others = world.machines.filter((one) => one !== leader)
+          await put(world, '/a', 'x')
+          await world.apply({ 'corrupt-disk': others })
+          await world.apply({ kill: others })
+          await world.apply({ put: { key: '/b', value: 'y', to: leader }, 'allow-failure': true })
+          await world.advance('30s')
+          await world.eventually({ store: { '/a': 'x' }, on: leader })
+        }),
+      ).rejects.toThrow(/m\d has not caught up/),
+  )
+
   onTenSeeds('a member that does not hear the leader counts as it is', async (world) => {
     const follower = followerOf(world)
     await world.apply({ isolate: follower })
