@@ -102,6 +102,8 @@ interface RowState {
   readonly shownTerms: ReadonlySet<number>
   /** See `findLastCampaigns`. */
   readonly lastCampaigns: ReadonlySet<number>
+  /** See `findRestores`. */
+  readonly restores: ReadonlySet<number>
   /** What the current narration step shows, if it says so. */
   show: readonly PicturePart[] | undefined
 }
@@ -156,6 +158,7 @@ export function buildWalkRows(
     lastMarkers: new Map(),
     shownTerms: findFollowedTerms(events),
     lastCampaigns: findLastCampaigns(events),
+    restores: findRestores(events),
     show: undefined,
   }
   const replication = steps.some((step) => step.show) ? new ReplicationRows(events) : undefined
@@ -246,6 +249,16 @@ function findFollowedTerms(events: readonly TraceRecord[]): ReadonlySet<number> 
       !roleChanges.has(`${t} ${machine}`),
   )
   return new Set(followed.map(({ seq }) => seq))
+}
+
+/** Returns the sequence numbers of the `machine.wiped` events with which a backup replaces a disk. */
+function findRestores(events: readonly TraceRecord[]): ReadonlySet<number> {
+  const restores = events.filter(({ event }, index) => {
+    if (event.kind !== 'machine.wiped') return false
+    const cause = events[index - 1]?.event
+    return cause?.kind === 'action.applied' && cause.action.kind === 'restore-disk'
+  })
+  return new Set(restores.map(({ seq }) => seq))
 }
 
 /**
@@ -642,6 +655,8 @@ function toMarkerRow(state: RowState, recorded: TraceRecord): MarkerRow | undefi
   state.lastMarkers.set(machine, key)
   if (state.removals.exits.has(recorded.seq))
     return { kind: 'marker', t, actor: machine, ...marker, label: [`${marker.label[0]}: removed`] }
+  if (state.restores.has(recorded.seq))
+    return { kind: 'marker', t, actor: machine, ...marker, label: ['disk restored'] }
   const label = event.kind === 'store.expired' ? expiryLabel(state, event.key) : marker.label
   return { kind: 'marker', t, actor: machine, ...marker, label }
 }
