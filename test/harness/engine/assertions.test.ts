@@ -56,6 +56,18 @@ describe('never and always expectations', () => {
     `)
   })
 
+  test('a failure lists only the exits since the start of the window', () => {
+    const start = { machine: 'm1', flags: ['--name=m1', CLUSTER] }
+    const steps = ['1s', '5s'].map((at) => ({ at, start }))
+
+    expect(reasonsOf([{ never: { 'exit-code': 1 }, since: '3s' }], { steps }).at(-1)).toMatch(
+      /but etcd on m1 exited with code 1 at 5\.\d+s\.$/,
+    )
+    expect(reasonsOf([{ by: '9s', 'exit-code': 1, since: '7s' }], { steps }).at(-1)).toContain(
+      'etcd did not exit since 7s',
+    )
+  })
+
   test('rejects a program that is never started', () => {
     expect(codesOf([{ never: { 'exit-code': 1, program: 'fleetd' } }])).toEqual([
       'SCENARIO_UNKNOWN_PROGRAM',

@@ -39,12 +39,16 @@ export interface Observation {
   readonly eventMismatch?: EventMismatch
 }
 
-/** Describes the events in the window of a history assertion, whether or not they match it. */
+/**
+ * Describes the events in the window of a history assertion, whether or not they match it.
+ * @param from The start of the window.
+ */
 export function observeHistory(
   assertion: HistoryAssertion,
   history: History,
   view: RunView,
   aliases: Aliases,
+  from: SimTime,
 ): Observation {
   const { count, lastMatch } = history
   const at = lastMatch === null ? '' : ` at ${formatTimeMs(lastMatch.t)}`
@@ -59,7 +63,7 @@ export function observeHistory(
       return { actual: `a journal line matched${at}`, received: formatFields(fields, 'all') }
     }
     case 'exit':
-      return { actual: describeExits(assertion, view, aliases), received: `count: ${count}` }
+      return { actual: describeExits(assertion, view, aliases, from), received: `count: ${count}` }
     case 'response':
     case 'command':
       return observeRequest(assertion, history, view)
@@ -80,18 +84,24 @@ const isOn = (on: string | null, host: string | null, aliases: Aliases): boolean
 
 const MAX_LISTED_TIMES = 5
 
-function describeExits({ program, on }: Of<'exit'>, view: RunView, aliases: Aliases): string {
+function describeExits(
+  { program, on }: Of<'exit'>,
+  view: RunView,
+  aliases: Aliases,
+  from: SimTime,
+): string {
   const times = new Map<string, number[]>()
   for (const { t, machine, event } of view.eventsOfKind(new Set(['process.exited']))) {
     if (event.kind !== 'process.exited' || event.program !== program) continue
-    if (!isOn(on, machine, aliases)) continue
+    if (t < from || !isOn(on, machine, aliases)) continue
     const how =
       event.code === null ? `was killed by ${event.signal}` : `exited with code ${event.code}`
     const key = `${program} on ${machine} ${how}`
     if (!times.has(key)) times.set(key, [])
     times.get(key)?.push(t)
   }
-  if (times.size === 0) return `${program} did not exit${on === null ? '' : ` on ${on}`}`
+  const since = from === 0 ? '' : ` since ${formatTimeMs(from)}`
+  if (times.size === 0) return `${program} did not exit${on === null ? '' : ` on ${on}`}${since}`
   return [...times].map(([how, at]) => `${how} at ${listTimes(at)}`).join(', ')
 }
 

@@ -137,7 +137,7 @@ export function observeAssertion(
 ): Observation {
   const { view } = evaluation
   if (isHistoryAssertion(unbound)) {
-    return observeHistory(unbound, history, view, evaluation.aliases)
+    return observeHistory(unbound, history, view, evaluation.aliases, evaluation.timing.from ?? 0)
   }
   const assertion = bindToDecidingMachine(unbound, evaluation)
   switch (assertion.kind) {
