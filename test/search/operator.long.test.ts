@@ -165,3 +165,14 @@ test.each([
     expect([restart, ...INCIDENTS_04].filter(restartsSeveral)).toHaveLength(count)
   },
 )
+
+test('on etcd 0.4, the operator restarts a late joiner in place of the other members, and only if it runs', () => {
+  const { life, memberOn, take } = createLife({ size: 3 }, '0.4')
+  life.wait(8 * DAY)
+  life.addMember(life.newMachine())
+  for (let count = 0; count < 5; count += 1) take(restart)
+
+  expect(life.steps.flatMap(({ stop }) => stop ?? [])).toEqual(Array(5).fill('m4'))
+  memberOn('m4').state = 'down'
+  expect(restart.applies?.(life)).toBe(false)
+})
