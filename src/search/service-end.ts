@@ -62,14 +62,17 @@ function findServiceEnd(
       case 'dns':
         return (
           disturbs(action, client, client) &&
-          (action.name === undefined || names.includes(toCanonicalName(action.name)))
+          names.some((name) => name === toCanonicalName(action.name ?? name))
         )
+      case 'discovery':
+        // A service that has only an address needs no lookup.
+        if (action.state === 'unknown-host') return names.length > 0
+        return disturbs(action, client, host)
       case 'packet-loss':
         return action.perMillion === 1_000_000 && disturbs(action, client, host)
       case 'partition':
       case 'partition-oneway':
       case 'hold':
-      case 'discovery':
         return disturbs(action, client, host)
       default:
         return (

@@ -34,6 +34,7 @@ test.each([
   [V2, 'isolate: discovery'],
   [V2, 'wipe: discovery'],
   [V2, 'discovery: refusing'],
+  [V2, 'discovery: unknown-host'],
   [V2, 'host: { host: discovery, state: silent }'],
   [V2, 'crash: { machine: discovery, disk: wiped }, duration: 1s'],
   [V2, 'packet-loss: { from: "*", to: discovery, rate: 100% }'],
@@ -73,6 +74,8 @@ test.each([
     'boot: discovery',
   ],
   [AT_THIRD_HOST, 'crash: discovery'],
+  [V3, 'dns: { state: silent }'],
+  [V3, 'discovery: unknown-host'],
   [V3, 'crash: discovery'],
   ['cluster: 3', 'crash: m1'],
 ])('%s keeps its service in spite of %s', (cluster, ...steps) => {

@@ -76,5 +76,5 @@ export const throwNoSteps = (): never =>
     code: 'ENUMERATION_NO_STEPS',
     message:
       'There is nothing to try: the options allow no fault at any step or call in the given period.',
-    hint: 'Choose a period in which etcd starts or handles a request, and a kind such as crash, or drop-response for an application. To keep the quorum, most faults need three members.',
+    hint: 'Choose a period in which etcd starts or handles a request, and a kind such as crash, or drop-response for an application. To keep the quorum, most faults need three members. If the scenario has properties or ends its discovery service, the period begins after the bootstrap unless you set `after`.',
   })

@@ -218,7 +218,12 @@ export const MACHINE_STEPS = {
       'Shuts machines down cleanly. systemd sends SIGTERM to their services, and the machines then power off. They boot again when the fault ends.',
     ),
   ),
-  reboot: defineInstantStep(bootStep('reboot', 'Shuts machines down cleanly, then boots them.')),
+  reboot: defineInstantStep(
+    bootStep(
+      'reboot',
+      'Shuts machines down cleanly, then boots them. A paused machine does so only once it has resumed.',
+    ),
+  ),
   wipe: defineInstantStep({
     schema: z
       .union([
