@@ -222,10 +222,11 @@ type Difference = Readonly<Record<'cluster' | 'requests' | 'details', readonly s
 
 /** Describes how `outcome` differs from `original`. It compares the requests that both runs have sent. */
 export function describeDifference(original: RunOutcome, outcome: RunOutcome): Difference {
-  const contrast = (start: string, format: (one: RunOutcome) => string, again = '') => [
-    `${start}${format(outcome)}. In the original run, ${again}${format(original)}.`,
-  ]
-  const differs = (read: (one: RunOutcome) => unknown) => !isSameJson(read(original), read(outcome))
+  // Times are rounded and values are shortened, so a difference is stated only if its sentence shows it.
+  const compare = (start: string, format: (one: RunOutcome) => string, again = '') =>
+    format(outcome) === format(original)
+      ? []
+      : [`${start}${format(outcome)}. In the original run, ${again}${format(original)}.`]
   const sent = new Map(original.requests.map((request) => [request.id, request]))
   const keys = [original, outcome].flatMap(({ clusters }) => Object.keys(clusters[0]?.keys ?? {}))
   const hasStores = original.clusters.length > 0 && outcome.clusters.length > 0
@@ -233,22 +234,20 @@ export function describeDifference(original: RunOutcome, outcome: RunOutcome): D
   // The outages and the member list follow whichever cluster is the largest, so they describe only one.
   const isSplit = [original, outcome].some(({ quorums }) => quorums.length > 1)
   const compareOutages = (lacks: Outage['lacks']) =>
-    isSplit || haveSimilarOutages(original, outcome, lacks)
+    isSplit ||
+    Math.abs(sumOutages(outcome, lacks) - sumOutages(original, lacks)) < MIN_OUTAGE_DIFFERENCE_US
       ? []
-      : contrast('The cluster ', (one) => formatOutages(one, lacks), 'it ')
+      : compare('The cluster ', (one) => formatOutages(one, lacks), 'it ')
   const formatListed = ({ listed }: RunOutcome) => formatNameList(listed) || 'nobody'
-  const clusters = contrast('At the end, ', formatClusters)
-  const hasOtherGroups = differs((one) => one.clusters.map(({ members }) => members))
-  const hasOtherLeaders = differs((one) => one.clusters.map(({ leader }) => leader))
-  const hasOtherList = !isSplit && differs(({ listed }) => listed)
+  const clusters = compare('At the end, ', formatClusters)
+  const groupsOf = (one: RunOutcome) => one.clusters.map(({ members }) => members)
+  const hasSameGroups = isSameJson(groupsOf(original), groupsOf(outcome))
   return {
     cluster: [
       ...(isSplit ? describeLostQuorums(original, outcome) : compareOutages('quorum')),
-      ...(hasOtherGroups ? clusters : []),
+      ...(hasSameGroups ? [] : clusters),
       ...(unjoined ? [`Unlike in the original run, ${unjoined} never joined a cluster.`] : []),
-      ...(hasOtherList
-        ? contrast('At the end, the member list has ', formatListed, 'it has ')
-        : []),
+      ...(isSplit ? [] : compare('At the end, the member list has ', formatListed, 'it has ')),
     ],
     requests: outcome.requests.flatMap((request) => {
       const before = sent.get(request.id)
@@ -258,11 +257,10 @@ export function describeDifference(original: RunOutcome, outcome: RunOutcome): D
     details: [
       ...(hasStores ? [...new Set(keys)].sort() : [])
         .filter((key) => readNewest(outcome, key) !== readNewest(original, key))
-        .filter((key) => differs((one) => listHolders(one, key)))
-        .flatMap((key) => contrast('At the end, the key ', (one) => formatKey(one, key))),
+        .flatMap((key) => compare('At the end, the key ', (one) => formatKey(one, key))),
       ...describeOwnExits(outcome, original, 'exited'),
       ...describeOwnExits(original, outcome, 'did not exit'),
-      ...(hasOtherLeaders && !hasOtherGroups ? clusters : []),
+      ...(hasSameGroups ? clusters : []),
       ...compareFirstElections(original.firstElectedAt, outcome.firstElectedAt),
       ...compareOutages('leader'),
     ],
@@ -312,8 +310,8 @@ const lookUp = (keys: Keys, key: string) => (Object.hasOwn(keys, key) ? keys[key
 /** Reads the newest copy in the largest cluster, because a member that lags does not change a key. */
 const readNewest = ({ clusters }: RunOutcome, key: string) => lookUp(clusters[0]?.keys ?? {}, key)
 
-/** Lists the values of a key, each with its running members. One that is not running may have another value. */
-function listHolders({ clusters }: RunOutcome, key: string) {
+/** Formats a key on the running members. A member that is not running may have another value. */
+function formatKey({ clusters }: RunOutcome, key: string): string {
   const holders = new Map<string | undefined, readonly string[]>()
   // Clusters of equal size are ordered by their terms. Another order must not look like a changed key.
   const byFirstMember = clusters.toSorted((a, b) => (`${a.members}` < `${b.members}` ? -1 : 1))
@@ -323,11 +321,7 @@ function listHolders({ clusters }: RunOutcome, key: string) {
       holders.set(value, [...(holders.get(value) ?? []), member])
     }
   }
-  return [...holders]
-}
-
-function formatKey(outcome: RunOutcome, key: string): string {
-  const clauses = listHolders(outcome, key).map(([value, members]) => {
+  const clauses = [...holders].map(([value, members]) => {
     const text = value === undefined ? 'missing' : JSON.stringify(truncateValue(value))
     return `${text} on ${formatNameList(members)}`
   })
@@ -380,29 +374,18 @@ const sumOutages = ({ outages, endedAt }: RunOutcome, lacks: Outage['lacks']): M
     .filter((outage) => outage.lacks === lacks)
     .reduce((sum, { from, until }) => sum + (until ?? endedAt) - from, 0)
 
-/** Returns the start of an outage that lasts until the end of the run. */
-function findLastingOutage({ outages }: RunOutcome, lacks: Outage['lacks']): SimTime | undefined {
-  const last = outages.at(-1)
-  return last?.lacks === lacks && last.until === null ? last.from : undefined
-}
-
-/** Outages that last are compared by their starts too, because their length depends on when a run ends. */
-function haveSimilarOutages(a: RunOutcome, b: RunOutcome, lacks: Outage['lacks']): boolean {
-  return [sumOutages, findLastingOutage].some((measure) => {
-    const [one, other] = [measure(a, lacks), measure(b, lacks)]
-    if (one === undefined || other === undefined) return false
-    return Math.abs(one - other) < MIN_OUTAGE_DIFFERENCE_US
-  })
-}
-
 /** Rounds to tenths of a second, or to a larger unit from ten minutes on. */
 const formatSeconds = (us: Micros): string =>
   us < minutes(10) ? `${Math.max(1, Math.round(us / ms(100))) / 10}s` : formatElapsed(us)
 
 function formatOutages(outcome: RunOutcome, lacks: Outage['lacks']): string {
   const sum = sumOutages(outcome, lacks)
-  const from = findLastingOutage(outcome, lacks)
-  const length = from === undefined ? `for ${formatSeconds(sum)}` : `from ${formatSeconds(from)} on`
+  const last = outcome.outages.at(-1)
+  // The length of an outage that lasts depends on when the run ends.
+  const length =
+    last?.lacks === lacks && last.until === null
+      ? `from ${formatSeconds(last.from)} on`
+      : `for ${formatSeconds(sum)}`
   if (lacks === 'quorum') return sum === 0 ? 'always had a quorum' : `had no quorum ${length}`
   return sum === 0
     ? 'had a leader whenever it had a quorum'
