@@ -220,12 +220,16 @@ export class FaultCases implements Cases {
     )
     const cluster = profileCluster(simulation, { origin: 0, end: Math.min(end, stop?.t ?? end) })
     const { faults = {} } = this.options
-    // An earlier fault could keep the cluster from coming up before its service ends, or its properties apply.
-    const bootstrapEnd =
-      faults.after === undefined ? findBootstrapEnd(simulation, cluster) : undefined
-    const neededAt = Math.max(simulation.properties.startedAt ?? 0, bootstrapEnd ?? 0)
-    const upAt = ms(100) * Math.ceil(neededAt / ms(100))
     const { withinUs } = readTimes(faults)
+    // An earlier fault could keep the cluster from coming up before its service ends, or its properties apply.
+    const bootstrapEnd = findBootstrapEnd(simulation, cluster)
+    const sparesBootstrap =
+      faults.after === undefined && bootstrapEnd !== undefined && bootstrapEnd <= withinUs
+    const neededAt = Math.max(
+      simulation.properties.startedAt ?? 0,
+      sparesBootstrap ? bootstrapEnd : 0,
+    )
+    const upAt = ms(100) * Math.ceil(neededAt / ms(100))
     const after = formatDuration(Math.min(upAt, withinUs)) as Duration
     const options = {
       ...faults,
@@ -234,7 +238,7 @@ export class FaultCases implements Cases {
     }
     const clients = { profile: profileScenario(simulation), isRealTime: false }
     const space = createFaultSpace(cluster.machines, options, clients, cluster, 'scenario')
-    return { ...space, sparesBootstrap: bootstrapEnd !== undefined && bootstrapEnd <= withinUs }
+    return { ...space, sparesBootstrap }
   }
 
   private addClients(faults: readonly Step[]): readonly Step[] {

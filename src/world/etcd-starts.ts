@@ -1,6 +1,7 @@
 // The machines on which etcd is about to start. Between a step and that start, no member shows what the
 // step will bring about.
 
+import { keepsPoweredOff } from './actions/active-faults.ts'
 import { isSetUpForEtcd } from './config.ts'
 import type { Core } from './core.ts'
 import type { Machine } from './machines.ts'
@@ -9,10 +10,17 @@ import { listProcesses } from './processes/process-lifecycle.ts'
 import { listMembersOf, type RunningMember } from './view.ts'
 
 /** Returns true from the boot or reboot of a machine that is set up for etcd until etcd starts. */
-export function bootsEtcd({ config, change, power, shutdown, hasStartedEtcd }: Machine): boolean {
+function bootsEtcd({ config, change, power, shutdown, hasStartedEtcd }: Machine): boolean {
   if (config === null || power === 'off' || shutdown === 'power-off') return false
   if (shutdown === 'reboot') return isSetUpForEtcd({ ...config, ...change })
   return !hasStartedEtcd && isSetUpForEtcd(config)
+}
+
+/** Like `bootsEtcd`, but also true while the machine is off for a `duration`, after which it boots by itself. */
+export function willBootEtcd({ faults }: Core, machine: Machine): boolean {
+  const cuts = faults.filter((fault) => keepsPoweredOff(fault, machine.name))
+  const returns = cuts.length > 0 && cuts.every(({ action }) => action.durationUs !== undefined)
+  return returns ? machine.config !== null && isSetUpForEtcd(machine.config) : bootsEtcd(machine)
 }
 
 const knowsRole = ({ program, view }: RunningMember): boolean =>

@@ -152,6 +152,18 @@ const NO_STARTS = [
     { '0.4': 'lasts' },
   ),
   cases(
+    'a spare with a used token loses power for a while during its boot',
+    TOKEN,
+    [BOOT, '100ms', { crash: 'm4', duration: '5s' }],
+    { '3.6': 'times out' },
+  ),
+  cases(
+    'a spare without etcd is stopped for a while',
+    spareWith(NO_ETCD),
+    [BOOT, '5s', { stop: 'm4', duration: '1m' }],
+    { '0.4': 'lasts' },
+  ),
+  cases(
     'a boot with etcd finds the machine on',
     RUNS_NO_ETCD,
     [{ ...boot({ 'user-data': ALONE_04 }), 'allow-failure': true }],

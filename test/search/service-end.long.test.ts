@@ -85,6 +85,7 @@ test.each([
 test.each<[string, string, CaseOptions, boolean]>([
   ['ends its service', 'crash: discovery', {}, true],
   ['has its own `after`', 'crash: discovery', { faults: { after: '0s' } }, false],
+  ['has an early `within`', 'crash: discovery', { faults: { within: '1s' } }, false],
   ['loses its service for a while', 'crash: discovery, duration: 2s', {}, false],
 ])('a scenario that %s says whether its bootstrap had faults', (_, step, options, isSpared) => {
   const results = listSeeds(4).map((seed) =>
@@ -92,7 +93,7 @@ test.each<[string, string, CaseOptions, boolean]>([
   )
   const first = Math.min(...results.flatMap(({ faults }) => faults.map(({ at }) => toMicros(at))))
 
-  expect(first > seconds(1.5)).toBe(isSpared)
+  expect(first >= seconds(1)).toBe(isSpared)
   for (const { gaps } of results)
     expect(gaps?.omissions.some(({ kind }) => kind === 'bootstrap')).toBe(isSpared)
 })

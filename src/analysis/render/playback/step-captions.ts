@@ -196,7 +196,8 @@ function describeAction(state: StepContext, action: AppliedAction): string {
       }
       if (action.groups.length === 2 && first.length === 1) {
         const isAlone = [...state.machines].every((one) => action.groups.flat().includes(one))
-        const others = isAlone ? 'the others' : formatSides([second])
+        const names = second.map((host) => (isDiscoveryHost(host) ? 'the discovery service' : host))
+        const others = isAlone ? 'the others' : formatNameList([...new Set(names)])
         return `${first[0]} is partitioned from ${others}${formatDurationSuffix(action.durationUs)}.`
       }
       return `The network is partitioned${formatDurationSuffix(action.durationUs)}: ${formatSides(action.groups)}.`

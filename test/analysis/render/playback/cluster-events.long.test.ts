@@ -100,9 +100,10 @@ duration: 14s`)
 
 test.each([
   ['[[m1], [m2, m3, m4, m5]]', 'm1 is partitioned from the others.'],
-  ['[[m1], [m2, m3]]', 'm1 is partitioned from m2, m3.'],
+  ['[[m1], [m2, m3]]', 'm1 is partitioned from m2 and m3.'],
+  ['[[m1], [m2, discovery]]', 'm1 is partitioned from m2 and the discovery service.'],
 ])('the partition %s names the other side unless that is everyone else', (groups, sentence) => {
-  const { sentences } = caption(`cluster: 5
+  const { sentences } = caption(`cluster: { size: 5, bootstrap: discovery }
 steps: [{ at: 6s, partition: ${groups} }]
 duration: 7s`)
 
