@@ -6,8 +6,8 @@ steps:
   - { at: 4s, reboot: { machine: m1, flags: ["--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380"] } }
   - { at: 5s, boot: { machine: [m2, m3], flags: ["--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --initial-cluster-state=new] } }
   # Fix: keep the cluster of m1, which has the data. `join` empties a machine and adds it.
-  - { at: 12s, stop: [m2, m3] }
-  # Their leader takes up to 7 s to stop, because it tries to hand over to the other.
+  # The data of m2 and m3 is discarded, so they need no clean shutdown.
+  - { at: 12s, crash: [m2, m3] }
   - { at: 20s, join: [m2, m3] }
 expect:
   - { by: 11s, on: m1, journal: "cluster ID mismatch" }
