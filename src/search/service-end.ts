@@ -36,7 +36,10 @@ export function findBootstrapEnd(
   return times.length === 0 ? undefined : Math.max(...times)
 }
 
-/** Returns the time from which all its clients lack a majority of the service, or the one host at its URL. */
+/**
+ * Returns the time at which the discovery service ends for good. That is when its clients have lost a
+ * majority of its hosts or, except with v3 discovery, the host that the discovery URL names.
+ */
 function findServiceEnd(
   baseline: Simulation,
   requests: readonly DiscoveryRequest[],

@@ -115,7 +115,7 @@ export interface Workload {
 export interface PlannedRequest {
   readonly at: SimTime
   readonly id: string
-  /** The ID of the workload. */
+  /** The ID of the workload that sends the request. */
   readonly workload: string
   readonly call: Call
   readonly endpoint: string

@@ -67,7 +67,8 @@ export function listCutOff(run: RunView): readonly string[] {
   const countSeparated = (machine: string) =>
     run.scenario.machines.filter(({ name }) => isDisturbedForever(activeFaults, machine, name))
       .length
-  // Between groups of equal size, the machines that do not run decide which one is cut off.
+  // If two groups have the same size, the one that lasting faults separate from more machines is cut
+  // off. That count includes the machines that do not run.
   const group = connectivity.findLargestGroup(
     machines.toSorted((a, b) => countSeparated(a) - countSeparated(b)),
   )

@@ -328,8 +328,9 @@ const idle: Command = {
 }
 
 /**
- * Returns the machines that may restart. Beside a late joiner of etcd 0.4 that is only the joiner, because
- * it can stay behind a leader that restarts: see the known bug `stuck-snapshotting`.
+ * Returns the machines that the operator may restart. If a member of etcd 0.4 has joined by a snapshot,
+ * only such a member may restart. After a restart of the leader, that member could fail to catch up: see
+ * the known bug `stuck-snapshotting`.
  */
 const listRestartable = ({ canRestartAll, running, joinedBySnapshot }: Life): readonly string[] =>
   running.filter((machine) => canRestartAll || joinedBySnapshot.has(machine))

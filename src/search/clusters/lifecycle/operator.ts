@@ -47,16 +47,16 @@ const CHANCE = {
   repeat: 30,
   /** The machine of a former member stays on. */
   staysOn: 50,
-  /** With the next one, this gives each of the three ways to remove a member about a third. */
+  /** With `removeByEtcdctl`, this gives the v2 API, etcdctl and `remove-member` about a third of the removals each. */
   removeByV2: 40,
   removeByEtcdctl: 60,
-  /** A new member is started. One that is not blocks most later changes. */
+  /** An added member is also started. A voter that stays unstarted makes etcd refuse many later changes. */
   startNewMember: 70,
   /** A new member runs on a machine that has been used before, if there is one. */
   reuseMachine: 60,
-  /** The machine of the proxy is among those. A run has only one proxy, so it mostly stays. */
+  /** The proxy's machine may be reused for a new member. A run has only one proxy, so this is rare. */
   reuseProxy: 30,
-  /** An addition is tried just after a member has returned, when etcd must still refuse it. */
+  /** The operator tries `member add` just after a member has returned, while etcd must still refuse it. */
   addAfterReturn: 40,
   /** A member that is down misses enough writes to need a snapshot. */
   fillLog: 50,
