@@ -41,6 +41,7 @@ import {
   type ScenarioDocument,
   set,
 } from './document.ts'
+import { type Postponement, postponeEarlySteps } from './early-steps.ts'
 import { profileCluster, profileScenario } from './faults/cluster-profile.ts'
 import {
   createFaultSpace,
@@ -52,7 +53,6 @@ import {
   startSteps,
   toMicros,
 } from './faults/space.ts'
-import { findBootstrapEnd } from './service-end.ts'
 import { drawDiscoveryFaults } from './strategies/discovery.ts'
 import {
   type FaultAtStep,
@@ -108,6 +108,8 @@ export interface DecidedRun {
   readonly decision: CaseDecision
   /** For a run that has ended early: the number of the first step that it left out, or null. */
   readonly skippedStep?: number | null | undefined
+  /** True for the repetition of a run whose steps came too early; see early-steps.ts. */
+  readonly isPostponed?: boolean
 }
 
 /** The run without generated faults. */
@@ -221,14 +223,8 @@ export class FaultCases implements Cases {
     const cluster = profileCluster(simulation, { origin: 0, end: Math.min(end, stop?.t ?? end) })
     const { faults = {} } = this.options
     const { withinUs } = readTimes(faults)
-    // An earlier fault could keep the cluster from coming up before its service ends, or its properties apply.
-    const bootstrapEnd = findBootstrapEnd(simulation, cluster)
-    const sparesBootstrap =
-      faults.after === undefined && bootstrapEnd !== undefined && bootstrapEnd <= withinUs
-    const neededAt = Math.max(
-      simulation.properties.startedAt ?? 0,
-      sparesBootstrap ? bootstrapEnd : 0,
-    )
+    // An earlier fault could keep the cluster from coming up before its properties apply.
+    const neededAt = simulation.properties.startedAt ?? 0
     const upAt = ms(100) * Math.ceil(neededAt / ms(100))
     const after = formatDuration(Math.min(upAt, withinUs)) as Duration
     const options = {
@@ -237,8 +233,7 @@ export class FaultCases implements Cases {
       etcdVersion: simulation.scenario.etcdVersion,
     }
     const clients = { profile: profileScenario(simulation), isRealTime: false }
-    const space = createFaultSpace(cluster.machines, options, clients, cluster, 'scenario')
-    return { ...space, sparesBootstrap }
+    return createFaultSpace(cluster.machines, options, clients, cluster, 'scenario')
   }
 
   private addClients(faults: readonly Step[]): readonly Step[] {
@@ -276,22 +271,28 @@ export class FaultCases implements Cases {
     return [...sequences, ...faults.flat(), ...requests]
   }
 
-  /** @param cutAt If given, the scenario ends at this time, without its later steps. */
+  /**
+   * @param cutAt If given, the scenario ends at this time, without its later steps.
+   * @param postponed If given, the later steps are moved behind the faults.
+   */
   private runWith(
     allFaults: readonly Step[],
     cutAt = Infinity,
+    postponed?: Postponement,
   ): DecidedRun & Pick<CaseResult, 'faults'> {
     const { baseline, first } = this
     const { scenario, now } = first.simulation
     const { input } = first.document
     const isInTime = ({ at }: Step) => toMicros(at) <= cutAt
     const [own, faults] = [input.steps?.filter(isInTime) ?? [], allFaults.filter(isInTime)]
-    const lastAt = Math.max(Math.min(first.idleFrom ?? now, cutAt), endOfSteps(faults))
+    const ownEnd = Math.min(first.idleFrom ?? now, cutAt) + (postponed?.byUs ?? 0)
+    const lastAt = Math.max(ownEnd, endOfSteps(faults))
     const until = ms(100) * Math.ceil((lastAt + 1) / ms(100))
     const from = Math.min(until, ...faults.map(({ at }) => toMicros(at)))
     // The scenario's expectations describe it without faults, and a fault can make any step fail.
     const document = edit(first.document, [
       ...(this.options.underFaults ?? []),
+      ...(postponed?.edits ?? []),
       ...(cutAt === Infinity ? [] : endAt(input, cutAt)),
       ...['expect', 'narration', 'takeaway', 'expected-failure', 'strict'].map((key) =>
         remove([key]),
@@ -310,8 +311,8 @@ export class FaultCases implements Cases {
     })
     const maxEvents = first.simulation.world.executedEventCount + MAX_GENERATED_EVENTS
     // The last minutes are cheaper to run than to cut off.
-    const end =
-      cutAt === Infinity ? findEarlyEnd(simulation, until - minutes(10), maxEvents) : undefined
+    const isWhole = cutAt === Infinity && postponed === undefined
+    const end = isWhole ? findEarlyEnd(simulation, until - minutes(10), maxEvents) : undefined
     if (end !== undefined) return this.runWith(faults, end)
     simulation.runToEnd()
     const decision = decideCase(simulation, baseline)
@@ -325,15 +326,19 @@ export class FaultCases implements Cases {
       decision.failures.every((one) => one.isUnfinishedAudit || one.isEventual || one.knownBug)
     if (hasOtherVoters && lacksOnlyProgress && faults.some(lastsForever)) {
       const limit = (step: Step) => (lastsForever(step) ? { ...step, duration: '20s' } : step)
-      return this.runWith(faults.map(limit), cutAt)
+      return this.runWith(faults.map(limit), cutAt, postponed)
     }
     // A healthy baseline is audited only now, before the faults get the blame.
     const isStuck = baseline.audit && decision.failures.some((one) => one.isUnfinishedAudit)
     const audited = isStuck ? observeBaseline(first.simulation) : undefined
     if (audited && JSON.stringify(audited.audit) !== JSON.stringify(baseline.audit)) {
       this.baseline = { ...baseline, audit: audited.audit, waivers: audited.waivers }
-      return this.runWith(faults, cutAt)
+      return this.runWith(faults, cutAt, postponed)
     }
+    const mayBeEarly = isWhole && decision.verdict.kind === 'failed' && !scenario.fuzz
+    const later =
+      mayBeEarly && postponeEarlySteps(first, { simulation, decision }, endOfSteps(faults))
+    if (later) return { ...this.runWith(faults, cutAt, later), isPostponed: true }
     const skipped = input.steps?.findIndex((step) => !isInTime(step)) ?? -1
     const skippedStep = cutAt === Infinity ? undefined : skipped + 1 || null
     return { document, simulation, baseline, decision, faults, skippedStep }

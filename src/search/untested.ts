@@ -32,7 +32,14 @@ export type Untested =
       /** The number of runs. */
       readonly runs: number
     }
-  /** Runs of a scenario that ends its discovery service, whose faults started after the bootstrap. */
+  /** Runs in which a fault delayed a boot past a timed step, and that failed. */
+  | {
+      /** The runs were repeated, and judged, with later steps. */
+      readonly kind: 'postponed'
+      /** The number of runs. */
+      readonly runs: number
+    }
+  /** Only in the reports and resume files of release 1.4: runs whose faults started after the bootstrap. */
   | {
       /** The bootstrap had no faults. */
       readonly kind: 'bootstrap'
@@ -85,16 +92,17 @@ export function findGaps(
   run: Traffic & {
     readonly droppedChecks: readonly string[]
     readonly skippedStep?: number | null | undefined
+    readonly isPostponed?: boolean
   },
   baseline: Traffic,
-  space: Pick<FaultSpace, 'options' | 'specs' | 'sparesBootstrap'> | undefined,
+  space: Pick<FaultSpace, 'options' | 'specs'> | undefined,
 ): RunGaps {
   const { simulation, droppedChecks, skippedStep: step } = run
   const omissions: Omission[] = droppedChecks.map((check) => ({ kind: 'check', check, runs: 1 }))
   // A generated scenario has no steps of a user.
   if (simulation.scenario.fuzz) return { requests: [], omissions, isStrict: false }
   if (step !== undefined) omissions.push({ kind: 'ended-early', step, runs: 1 })
-  if (space?.sparesBootstrap) omissions.push({ kind: 'bootstrap', runs: 1 })
+  if (run.isPostponed) omissions.push({ kind: 'postponed', runs: 1 })
   const outcomes = summarizeOutcomes(run)
   const requests = [...summarizeOutcomes(baseline)].map(([name, usual]) => {
     const { errors, longestUs, streams } = outcomes.get(name) ?? usual
@@ -197,6 +205,8 @@ function describe(untested: Omission): string {
       const step = untested.step === null ? '' : `, before step ${untested.step}`
       return `${formatCount(untested.runs, 'run')} ended early${step}.`
     }
+    case 'postponed':
+      return `${formatCount(untested.runs, 'run')} had to be repeated with later steps, because a fault delayed a boot.`
     case 'bootstrap':
       return `${formatCount(untested.runs, 'run')} had no fault during the bootstrap, because the scenario ends its discovery service.`
     case 'check':

@@ -4,7 +4,6 @@
 import { memoize } from '../base/memoize.ts'
 import { type SimTime, seconds } from '../base/time.ts'
 import { hasProperty } from './actions/action-properties.ts'
-import type { Configuration } from './configuration.ts'
 import { Connectivity } from './connectivity.ts'
 import type { Core } from './core.ts'
 import { isDiscoveryHost } from './host-roles.ts'
@@ -12,7 +11,7 @@ import type { Membership } from './membership.ts'
 import { isEtcd } from './processes/is-etcd.ts'
 import type { TraceEvent } from './trace-record.ts'
 import { listMembersOf, listRunningMembers, type RunningMember } from './view.ts'
-import { clusterVoters, formMajority, takesPartInRaft, type Voters } from './voters.ts'
+import { clusterVoters, formMajority, raftVoters, takesPartInRaft, type Voters } from './voters.ts'
 
 /** A period in which the cluster could not commit a write. */
 export interface Outage {
@@ -73,8 +72,8 @@ export class Availability {
     const voters = clusterVoters(current, this.accepted)
     // The listed machines usually suffice, and there may be a thousand others.
     const lack =
-      findLack(core, current, voters, listMembersOf(core, current.voters)) &&
-      findLack(core, current, voters, listRunningMembers(core))
+      findLack(core, membership, voters, listMembersOf(core, current.voters)) &&
+      findLack(core, membership, voters, listRunningMembers(core))
     const minUs = this.hasHadLeader ? 1 : MIN_BOOT_OUTAGE_US
     this.hasHadLeader ||= lack === undefined
     const lacks = lack === 'leader' && !this.hasHadLeader ? undefined : lack
@@ -92,10 +91,11 @@ export class Availability {
 
 function findLack(
   core: Core,
-  current: Configuration,
+  membership: Membership,
   voters: Voters,
   members: readonly RunningMember[],
 ): Outage['lacks'] | undefined {
+  const { current } = membership
   const active = members
     .filter(
       ({ view }) => voters.includes(view) && [null, current.clusterId].includes(view.clusterId),
@@ -108,5 +108,10 @@ function findLack(
       voters,
     )
   if (active.some((voter) => voter.view.role === 'leader' && hearsMajority(voter))) return undefined
-  return active.some(hearsMajority) ? 'leader' : 'quorum'
+  // A member that has missed a removal still needs the vote of the removed one.
+  const hasOwnMajority = ({ view }: RunningMember) => {
+    const own = raftVoters(view, membership)
+    return own.count <= voters.count || formMajority(members, own)
+  }
+  return active.some((one) => hearsMajority(one) && hasOwnMajority(one)) ? 'leader' : 'quorum'
 }

@@ -176,6 +176,25 @@ duration: 13s`
 })
 
 test.each([
+  ['isolate: discovery', 'discovery: refusing, duration: 1s', 'keeps it unavailable'],
+  ['isolate: discovery', 'discovery: up', 'keeps it unavailable'],
+  ['firewall: { to: discovery, action: drop }', 'discovery: silent, duration: 1s', 'keeps it'],
+  ['partition: [[m1], [discovery]]', 'discovery: silent, duration: 1s', 'is still active'],
+])('under %s, the service is not available after %s', async (outer, inner, words) => {
+  const scenario = `cluster: { size: 3, bootstrap: discovery }
+steps:
+  - { at: 10s, ${outer}, allow-failure: true }
+  - { at: 11s, ${inner}, allow-failure: true }
+duration: 13s`
+  const captions = check(scenario).run.playback.stops.map(({ text }) => text)
+
+  for (const text of [captions.join(' '), await walk(scenario)]) {
+    expect(text).toContain(`ends, but another ${words}`)
+    expect(text).not.toMatch(/healed|available again/i)
+  }
+})
+
+test.each([
   ['discovery: silent', 'discovery: refusing', 'keeps it unavailable'],
   ['discovery: silent', 'host: { host: discovery, state: refusing }', 'keeps it unavailable'],
   ['crash: discovery', 'discovery: refusing', 'keeps it unavailable'],

@@ -42,6 +42,7 @@ export type UnreachableReason =
   | 'paused'
   | 'host-silent'
   | 'partition'
+  | 'link-blocked'
   | 'lost'
   | 'died'
   | 'source-off'
@@ -59,6 +60,7 @@ const REASON_TEXTS: Readonly<Record<UnreachableReason, string>> = {
   paused: 'the machine is paused',
   'host-silent': 'the host drops all packets',
   partition: 'the network is partitioned',
+  'link-blocked': 'a fault drops or holds every packet',
   lost: 'packets were lost or the response timed out',
   died: 'the server exited before responding',
   'source-off': 'the source machine is off',

@@ -2,12 +2,14 @@
 
 import type { Cause } from '../../analysis/invariants/cause.ts'
 import { formatAction } from '../../analysis/render/format-action.ts'
-import { type SimTime, seconds } from '../../base/time.ts'
+import { ms, type SimTime, seconds } from '../../base/time.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
-import { endsEtcd, isHarmful } from '../../world/actions/action-properties.ts'
+import type { Action } from '../../world/actions/action.ts'
+import { endsEtcd, hasProperty, isFault, isHarmful } from '../../world/actions/action-properties.ts'
 import { type Effect, findEnd, isEffective } from '../../world/actions/effects.ts'
-import { suspends } from '../../world/actions/hosts.ts'
+import { impactOf, overridesState } from '../../world/actions/impact.ts'
 import { listHosts } from '../../world/actions/role-aliases.ts'
+import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
 import { type RunView, recordsOf } from './run-view.ts'
 
@@ -57,7 +59,7 @@ function listPeriods(effect: Effect, following: readonly Effect[]) {
   let from = at
   for (const later of following) {
     if (later.at >= end) break
-    if (!suspends(later.action, action)) continue
+    if (isHarmful(later.action) || !overridesState(later.action, action)) continue
     if (later.at > from) periods.push([from, later.at])
     from = Math.max(from, findEnd(later))
   }
@@ -67,6 +69,25 @@ function listPeriods(effect: Effect, following: readonly Effect[]) {
 const runsEtcd = (run: RunView, host: string): boolean =>
   run.world.membership.current.members.includes(host) ||
   recordsOf(run, 'etcd.started', host).length > 0
+
+/** The time that a machine takes to start etcd is longer than this. */
+const MAX_MILD_DELAY_US = ms(100)
+
+/**
+ * Returns true for a fault that only slows some hosts, and too little to make etcd fail. A round trip meets
+ * a delay twice, and half of the shortest timeout is left for the latency. etcd 0.4 gives a dial only one
+ * heartbeat interval.
+ */
+export function isMild(run: RunView, action: Action): boolean {
+  if (!isFault(action)) return false
+  const impact = impactOf(action, { from: '*', to: '*' })
+  if (impact.kind !== 'slows') return false
+  const limitsDial = hasProperty(action, 'link') && run.scenario.etcdVersion === '0.4'
+  const timeouts = recordsOf(run, 'etcd.configured').flatMap(({ machine, event }) =>
+    isDiscoveryHost(machine) ? [] : limitsDial ? event.heartbeatUs : event.electionUs,
+  )
+  return impact.byUs < MAX_MILD_DELAY_US && timeouts.every((us) => impact.byUs < us / 4)
+}
 
 /** Allows for the messages that are in flight or being retried when a fault starts or ends. */
 export const SLACK_US = seconds(1)

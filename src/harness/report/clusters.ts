@@ -11,6 +11,8 @@ import { seconds } from '../../base/time.ts'
 import type { ListedMember, MemberView } from '../../sim/host/member-view.ts'
 import { applyDnsFaults, findHost } from '../../sim/network/dns.ts'
 import { parseRequestTarget } from '../../sim/network/request-url.ts'
+import { hasProperty } from '../../world/actions/action-properties.ts'
+import { impactOn } from '../../world/actions/impact.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
 import type { MachineView, RunningMember, ServiceOutage } from '../../world/view.ts'
@@ -219,16 +221,24 @@ function traceRoute(run: Simulation, from: string, url: string): Route {
   if (!host || !machine)
     return { from, leadsTo: host && isIpAddress(host) ? 'no machine' : 'no address in DNS' }
   const outcome = run.world.reachability(from, { ...endpoint, host })
-  return {
-    from,
-    leadsTo: machine,
-    machine,
-    ...('reason' in outcome && { obstacle: outcome.reason }),
-  }
+  const onLinks = run.world.activeFaults.flatMap(({ action }) =>
+    hasProperty(action, 'link') ? action : [],
+  )
+  const isBlocked = impactOn(onLinks, { from, to: machine }).kind === 'blocks'
+  const reason = 'reason' in outcome ? outcome.reason : undefined
+  const obstacle = isBlocked && outcome.kind !== 'silent' ? 'link-blocked' : reason
+  return { from, leadsTo: machine, machine, ...(obstacle && { obstacle }) }
 }
 
 /** The obstacles that faults put up. The others come from addresses. */
-const FAULT_OBSTACLES = ['partition', 'firewall', 'host-silent', 'host-refuses', 'off']
+const FAULT_OBSTACLES = [
+  'partition',
+  'link-blocked',
+  'firewall',
+  'host-silent',
+  'host-refuses',
+  'off',
+]
 
 function listBlockedRoutes(
   run: Simulation,

@@ -5,6 +5,7 @@
 import type { KnownBug } from '../../analysis/invariants/known-bugs.ts'
 import { MIN_RECOVERY_US } from '../../analysis/invariants/tolerance.ts'
 import { type Micros, ms, type SimTime, seconds } from '../../base/time.ts'
+import { backoffDelayUs } from '../../etcd/discovery/registration.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
 import { describeViolation, type FailureFacts } from '../engine/failure.ts'
 import { rewind } from '../engine/rewind.ts'
@@ -25,11 +26,11 @@ export interface RecoveryCheck {
 }
 
 /**
- * Returns the time that a cluster gets to recover after an outage. It allows for TCP's backoff, a
- * restart by systemd, the backoff of discovery, a slow join and several split votes.
+ * Returns the time that a cluster gets to recover after an outage. It allows for the backoff of TCP or of
+ * discovery, which both grow with the outage, a restart by systemd, a slow join and several split votes.
  */
 export const recoveryTimeAfter = (outageUs: Micros): Micros =>
-  maxStallAfter(outageUs) + MIN_RECOVERY_US
+  Math.max(maxStallAfter(outageUs), Math.min(outageUs, backoffDelayUs(Infinity))) + MIN_RECOVERY_US
 
 /** The name of the audit that a search adds after a test's body or a command. */
 export const RECOVERY_AUDIT = 'recovery-audit'

@@ -38,7 +38,13 @@ import {
   toVerdict,
   type VerdictOptions,
 } from './verdict.ts'
-import { addNotServing, listUnhealthyWaivers, listWaivers, waiveRecovery } from './waivers.ts'
+import {
+  addNotServing,
+  failsBesideKnownBug,
+  listUnhealthyWaivers,
+  listWaivers,
+  waiveRecovery,
+} from './waivers.ts'
 
 export interface CaseDecision extends Decision {
   /** The failures that only a search looks for. They are among `failures` too. */
@@ -80,7 +86,13 @@ export function decideCase(
       exits.unexplained === undefined &&
       !baseline.exits.some(({ reason }) => toExitKey(reason) === toExitKey(error)),
   })
-  const { failures, verdict } = decision
+  const { verdict } = decision
+  const failures = decision.failures.map((failure): FailureFacts => {
+    const { knownBug, ...unexplained } = failure
+    const hasOtherCause =
+      knownBug && failure.isUnfinishedAudit && failsBesideKnownBug(simulation, baseline)
+    return hasOtherCause ? unexplained : failure
+  })
 
   const isSetAside = ({ knownBug }: FailureFacts) =>
     knownBug !== undefined && !simulation.options.failOnKnownBugs

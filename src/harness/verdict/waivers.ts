@@ -4,7 +4,6 @@
 import { portOf } from '../../base/address.ts'
 import type { SimTime } from '../../base/time.ts'
 import { type Route, routeOf } from '../../etcd/api/route.ts'
-import { clusterStatus } from '../../sim/host/cluster-status.ts'
 import { compareLogs } from '../../sim/host/member-view.ts'
 import type { Action } from '../../world/actions/action.ts'
 import {
@@ -13,7 +12,7 @@ import {
   endsEtcd,
   isPowerCut,
 } from '../../world/actions/action-properties.ts'
-import { disturbs, isDisturbedForever } from '../../world/actions/active-faults.ts'
+import { isDisturbedForever } from '../../world/actions/impact.ts'
 import { isMemberChange } from '../../world/actions/member-changes.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
@@ -27,7 +26,9 @@ import {
 import type { RecordOf } from '../engine/run-view.ts'
 import { listActiveMembers, recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
+import { findReachableLeader, findSeparatingFault } from './cut-off.ts'
 import { toCause, type Waiver } from './exemption.ts'
+import { listVictims } from './known-bugs/explain.ts'
 import { AUDIT_US, type RecoveryCheck, runAudit } from './recovery.ts'
 
 /** For each state, the function that returns the step which has left a machine in it. */
@@ -97,17 +98,7 @@ const addsMember = (route: Route, method: string): boolean =>
     : route.kind === 'members' && method === 'POST'
 
 function findLastingFault(run: Simulation, machine: string): TraceRecord | undefined {
-  const { leader } = clusterStatus(listActiveMembers(run))
-  const { members, voters } = run.world.membership.current
-  // The leader needs its clients, and a member its leader. A machine that has yet to join may know
-  // only one of the voters.
-  const needed = leader && members.includes(machine) ? [leader.machine] : voters
-  const peers = machine === leader?.machine ? ['operator'] : needed
-  const fault = run.world.activeFaults.find(
-    ({ action }) =>
-      disturbs(action, machine, machine) ||
-      peers.some((peer) => disturbs(action, machine, peer) && !disturbs(action, peer, peer)),
-  )
+  const fault = findSeparatingFault(run, machine)
   return recordsOf(run, 'action.applied').find(
     ({ t, event }) => t === fault?.since && event.action.kind === fault.action.kind,
   )
@@ -223,27 +214,42 @@ const hasPermanentFault = (run: Simulation): boolean =>
  */
 export function waiveRecovery(run: Simulation, check: RecoveryCheck): readonly Waiver[] {
   const { current } = run.world.membership
-  const { members, voters, voterIds } = current
+  const { voters, voterIds } = current
   const required = [...new Set([...check.serving, ...voters])]
   const absent = listAbsentVoters(run)
   const ofSteps = listWaivers(run, [...required, ...listUnhealthy(run)])
   const waivers = addNotServing(check, [...ofSteps, ...absent])
   if (waivers.length === 0 || voters.length + absent.length < voterIds.length) return []
   const isWaived = (name = '') => waivers.some(({ machine }) => machine === name)
-  const { leader } = clusterStatus(listActiveMembers(run))
+  const leader = findReachableLeader(run)
   const working = voters.filter((name) => !isWaived(name))
   // Discovery needs every initial member, and not only a majority.
   const isUnregistered = ({ machine }: Waiver) =>
     recordsOf(run, 'discovery.registered', machine).length === 0
   const isIncomplete =
     current.clusterId === null && run.scenario.discovery && waivers.some(isUnregistered)
-  if (isIncomplete || isWaived(leader?.machine) || !canElect(run, working)) return waivers
-  const to = required.filter(
-    (name) => !isWaived(name) && (voters.includes(name) || !members.includes(name)),
+  if (isIncomplete || isWaived(leader) || !canElect(run, working)) return waivers
+  return auditOthers(run, check, isWaived) ? waivers : []
+}
+
+/** Returns true if the machines that have to recover, other than the excused ones, pass an audit. */
+function auditOthers(run: Simulation, check: RecoveryCheck, isExcused: (name: string) => boolean) {
+  const { members, voters } = run.world.membership.current
+  const to = [...new Set([...check.serving, ...voters])].filter(
+    (name) => !isExcused(name) && (voters.includes(name) || !members.includes(name)),
   )
   const { 'min-members': _, ...fields } = Object(check.audit?.audit)
-  const audit = { audit: { ...fields, to } }
-  return runAudit(run.fork(), audit, AUDIT_US, 'audit-of-others') ? waivers : []
+  return runAudit(run.fork(), { audit: { ...fields, to } }, AUDIT_US, 'audit-of-others')
+}
+
+/** Returns true if a known upstream bug keeps out only a minority, and a member of the rest does not serve. */
+export function failsBesideKnownBug(run: Simulation, check: RecoveryCheck): boolean {
+  const { voters } = run.world.membership.current
+  const excused = [...listVictims(run), ...addNotServing(check, listWaivers(run, voters))]
+  const working = voters.filter((name) => !excused.some(({ machine }) => machine === name))
+  const leader = findReachableLeader(run)
+  if (leader === undefined || !working.includes(leader) || !canElect(run, working)) return false
+  return !auditOthers(run, check, (name) => !working.includes(name))
 }
 
 /**

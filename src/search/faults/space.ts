@@ -87,8 +87,6 @@ const FAULT_OPTIONS: OptionRules<FaultOptions> = {
 }
 
 export interface FaultSpace extends Clients {
-  /** True if faults start only after the bootstrap, because the scenario ends its discovery service. */
-  readonly sparesBootstrap?: boolean
   readonly options: FaultOptions
   /** The machines that run etcd. */
   readonly machines: readonly string[]

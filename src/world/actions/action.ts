@@ -16,8 +16,8 @@ import type { EventPattern } from '../pattern.ts'
 
 // To add an action, declare it here, or in `sim/network/link-faults.ts` if it is a link fault. The
 // compiler then requires its properties in `action-properties.ts`, a handler in `registry.ts` (except
-// for link faults), what it must touch in `effect-rules.ts`, a description in
-// `analysis/render/format-action.ts` and a scenario step in `harness/scenario/steps/`.
+// for link faults), what it must touch in `effect-rules.ts`, a fault's impact in `impact.ts`, a
+// description in `analysis/render/format-action.ts` and a scenario step in `harness/scenario/steps/`.
 
 /**
  * An external action on a world: a fault, a client request or an operator command. A host is a

@@ -1,9 +1,8 @@
 import { eventRank, TIMER_EVENT } from '../../sim/kernel/event-priority.ts'
 import { type Core, FAULT_TIMER_OWNER } from '../core.ts'
 import type { FaultEnded } from '../event.ts'
-import { isDiscoveryHost } from '../host-roles.ts'
 import type { ActiveFault, Fault } from './action.ts'
-import { isDisruptive, isPowerCut } from './action-properties.ts'
+import { isPowerCut } from './action-properties.ts'
 
 /** Queue rank of the timers that heal faults. Their serials are the fault numbers. */
 const HEAL_TIMERS = eventRank(TIMER_EVENT, FAULT_TIMER_OWNER)
@@ -64,27 +63,3 @@ export const keepsPaused = ({ action }: ActiveFault, machine: string): boolean =
 /** Returns true for a pause of the machine, or of a program on it. */
 export const isPauseOn = ({ action }: ActiveFault, machine: string): boolean =>
   (action.kind === 'pause' || action.kind === 'pause-program') && action.machine === machine
-
-/**
- * Returns true if a fault can keep two hosts from exchanging messages as fast as usual. If they are the
- * same host, returns true if the fault affects that host as a whole, and not only some of its links.
- */
-export function disturbs(fault: Fault, a: string, b: string): boolean {
-  const matches = (pattern: string, host: string) => pattern === '*' || pattern === host
-  if (fault.kind === 'clock-skew' || !isDisruptive(fault)) return false
-  if (fault.kind === 'discovery') return isDiscoveryHost(a) || isDiscoveryHost(b)
-  if (fault.kind === 'partition') {
-    const sideOf = (host: string) => fault.groups.findIndex((group) => group.includes(host))
-    return sideOf(a) >= 0 && sideOf(b) >= 0 && sideOf(a) !== sideOf(b)
-  }
-  if ('to' in fault) {
-    const covers = (from: string, to: string) => matches(fault.from, from) && matches(fault.to, to)
-    return a !== b && (covers(a, b) || covers(b, a))
-  }
-  const host = 'machine' in fault ? fault.machine : 'host' in fault ? fault.host : fault.from
-  return matches(host, a) || matches(host, b)
-}
-
-/** Like `disturbs`, for any of the faults that last for ever. */
-export const isDisturbedForever = (faults: readonly ActiveFault[], a: string, b: string): boolean =>
-  faults.some(({ action }) => action.lastsForever && disturbs(action, a, b))

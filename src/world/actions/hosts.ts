@@ -2,9 +2,9 @@ import type { HostMode } from '../../sim/network/state.ts'
 import { resetUnreadConnections } from '../../sim/network/teardown.ts'
 import type { Core } from '../core.ts'
 import { setDiscoveryState } from '../discovery-host.ts'
-import { DISCOVERY_HOST } from '../host-roles.ts'
 import type { Action, Fault } from './action.ts'
 import { deactivateFaults, isPermanentFault } from './active-faults.ts'
+import { hostWithState } from './impact.ts'
 
 type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 
@@ -31,27 +31,13 @@ export function updateHostState(core: Core, action: HostState): void {
     const last = core.faults.findLast((fault) => fault.action.kind === 'discovery')
     setDiscoveryState(core, last?.action.kind === 'discovery' ? last.action.state : 'up')
   }
-  const name = hostOf(action)
+  const name = hostWithState(action)
   const number = core.hostNumbers.get(name ?? '') ?? -1
   const host = core.network.hosts[number]
-  const last = core.faults.findLast((fault) => hostOf(fault.action) === name)
+  const last = core.faults.findLast((fault) => hostWithState(fault.action) === name)
   if (host === undefined) return
   host.mode = last === undefined ? 'up' : modeOf(last.action)
   if (host.mode !== 'hanging') resetUnreadConnections(core.network, core, number)
-}
-
-/** Returns true if an action keeps a host up for as long as it lasts, in spite of an earlier fault. */
-export function suspends(later: Action, earlier: Action): boolean {
-  if ((later.kind !== 'host' && later.kind !== 'discovery') || later.state !== 'up') return false
-  // Only another `discovery` step restores the storage or the name of the service.
-  if (modeOf(earlier) === 'up' && later.kind !== earlier.kind) return false
-  return hostOf(later) === hostOf(earlier)
-}
-
-/** Returns the host whose state a fault sets, or undefined for other kinds of fault. */
-function hostOf(action: Action): string | undefined {
-  if (action.kind === 'host') return action.host
-  return action.kind === 'discovery' ? DISCOVERY_HOST : undefined
 }
 
 function modeOf(action: Action): HostMode {

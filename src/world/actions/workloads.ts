@@ -26,8 +26,9 @@ import { recentExits } from '../machines.ts'
 import type { Membership } from '../membership.ts'
 import { membersOn } from '../view.ts'
 import type { Action } from './action.ts'
-import { isDisturbedForever, keepsPoweredOff } from './active-faults.ts'
+import { keepsPoweredOff } from './active-faults.ts'
 import { listDefaultEndpoints } from './clients.ts'
+import { isDisturbedForever } from './impact.ts'
 
 /** Schedules an action. A null action schedules a call of `Workloads.wake`. */
 type Schedule = (at: SimTime, action: Action | null) => void

@@ -4,7 +4,7 @@
 // server/standby_server.go, and server/peer_server.go, monitorActiveSize and monitorPeerActivity.
 
 import { seconds } from '../../../base/time.ts'
-import { disturbs } from '../../../world/actions/active-faults.ts'
+import { disturbs } from '../../../world/actions/impact.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import type { LivenessInvariant, Obligation } from './obligation.ts'
 import { findEntryOf, type Sample, type SteadyMember } from './sample.ts'

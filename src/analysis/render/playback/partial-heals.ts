@@ -3,13 +3,14 @@
 
 import type { Fault } from '../../../world/actions/action.ts'
 import { hasProperty, isHarmful } from '../../../world/actions/action-properties.ts'
+import { impactOf, impactOn, listFaultsOn } from '../../../world/actions/impact.ts'
 import { DISCOVERY_HOST, isDiscoveryHost } from '../../../world/host-roles.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { FaultPeriod, FaultTimeline } from '../fault-timeline.ts'
 import { formatFault } from '../format-action.ts'
 import { isOneWay, mergeOneWay } from './one-way.ts'
 import { findPartitionBetween, listPartitions } from './partitions.ts'
-import { applyServiceFaults, isServiceFault } from './service-state.ts'
+import { isServiceFault } from './service-state.ts'
 
 /**
  * Returns a text for each event that ends a fault which another one overlaps, by sequence number. An
@@ -86,7 +87,10 @@ function overlaps(a: Fault, b: Fault): boolean {
  */
 function findOtherHeals(events: Iterable<TraceRecord>, faults: FaultTimeline) {
   const texts = new Map<number, string>()
+  const machines = new Set<string>()
   for (const record of events) {
+    const { seq, machine, event } = record
+    if (machine !== null && !isDiscoveryHost(machine)) machines.add(machine)
     // `tamper-response` acts on one response only, so an active one may have no effect any more.
     const healed = listHealed(record, faults).filter(
       (fault) =>
@@ -94,25 +98,42 @@ function findOtherHeals(events: Iterable<TraceRecord>, faults: FaultTimeline) {
         fault.kind !== 'partition' &&
         fault.kind !== 'tamper-response',
     )
-    if (healed.length === 0) continue
-    if (healed.every(isServiceFault)) {
-      if (keepsServiceDown(faults.activeAfter(record.seq)))
-        texts.set(record.seq, SERVICE_STAYS_UNAVAILABLE)
+    const isServiceUp =
+      event.kind === 'action.applied' && isServiceFault(event.action) && !isHarmful(event.action)
+    if (isServiceUp || (healed.length > 0 && healed.every(isServiceFault))) {
+      const text = describeServiceFaults(faults.activeAfter(seq), [...machines])
+      if (text !== undefined) texts.set(seq, text)
       continue
     }
+    if (healed.length === 0) continue
     const other = listOutlasting(record, faults).find(
       ({ fault }) => isHarmful(fault) && healed.some((one) => overlaps(one, fault)),
     )?.fault
-    if (other === undefined) continue
-    const [shown = other] = isOneWay(other) ? mergeOneWay([other], false) : []
-    texts.set(record.seq, `a fault ends, but another is still active: ${formatFault(shown)}`)
+    if (other !== undefined) texts.set(seq, describeOutlasting(other))
   }
   return texts
 }
 
-const keepsServiceDown = (active: readonly FaultPeriod[]): boolean =>
-  applyServiceFaults('up', active) !== 'up' ||
-  active.some(({ fault }) => hasProperty(fault, 'outage') && fault.machine === DISCOVERY_HOST)
+function describeOutlasting(fault: Fault): string {
+  const [shown = fault] = isOneWay(fault) ? mergeOneWay([fault], false) : []
+  return `a fault ends, but another is still active: ${formatFault(shown)}`
+}
 
-const SERVICE_STAYS_UNAVAILABLE =
-  'a fault of the discovery service ends, but another keeps it unavailable'
+/** Describes what still keeps machines from the discovery service when one of its faults has ended. */
+function describeServiceFaults(active: readonly FaultPeriod[], machines: readonly string[]) {
+  // A machine that is down does not make the service unavailable.
+  const faults = active
+    .map(({ fault }) => fault)
+    .filter((fault) => !('machine' in fault) || fault.machine === DISCOVERY_HOST)
+  const clients = machines.filter((name) => name !== 'operator')
+  const routes = (clients.length > 0 ? clients : ['operator']).map((from) => ({
+    from,
+    to: DISCOVERY_HOST,
+  }))
+  if (routes.every((route) => impactOn(faults, route).kind === 'blocks'))
+    return 'a fault of the discovery service ends, but another keeps it unavailable'
+  const [other] = routes.flatMap((route) =>
+    listFaultsOn(faults, route).filter((fault) => impactOf(fault, route).kind !== 'slows'),
+  )
+  return other && describeOutlasting(other)
+}

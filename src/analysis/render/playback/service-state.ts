@@ -1,4 +1,5 @@
-import type { Fault } from '../../../world/actions/action.ts'
+import type { Action } from '../../../world/actions/action.ts'
+import { hostWithState, impactOn } from '../../../world/actions/impact.ts'
 import { DISCOVERY_HOST } from '../../../world/host-roles.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { FaultPeriod } from '../fault-timeline.ts'
@@ -18,23 +19,14 @@ const STATE_AFTER: Partial<Record<TraceRecord['event']['kind'], ServiceState>> =
 export const updateServiceHost = (before: ServiceState, { machine, event }: TraceRecord) =>
   machine === DISCOVERY_HOST ? (STATE_AFTER[event.kind] ?? before) : before
 
-/** Returns the state of the service. Of several faults that set the state of a host, the latest applies. */
+/** Returns the state of the service under the faults that set it. */
 export function applyServiceFaults(
   host: ServiceState,
   active: readonly FaultPeriod[],
 ): ServiceState {
   const faults = active.map(({ fault }) => fault).filter(isServiceFault)
-  const network = faults.at(-1)
-  // The storage and the name of the service stay down even if a later fault brings its host up.
-  const inner = faults.findLast(({ kind }) => kind === 'discovery')
-  const isDown =
-    (network?.state ?? 'up') !== 'up' ||
-    inner?.state === 'storage-down' ||
-    inner?.state === 'unknown-host'
+  const isDown = impactOn(faults, { from: 'operator', to: DISCOVERY_HOST }).kind === 'blocks'
   return host === 'up' && isDown ? 'down' : host
 }
 
-export const isServiceFault = (
-  fault: Fault,
-): fault is Extract<Fault, { readonly kind: 'discovery' | 'host' }> =>
-  fault.kind === 'discovery' || (fault.kind === 'host' && fault.host === DISCOVERY_HOST)
+export const isServiceFault = (action: Action): boolean => hostWithState(action) === DISCOVERY_HOST

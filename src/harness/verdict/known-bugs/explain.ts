@@ -8,7 +8,7 @@ import { isMajority } from '../../../base/majority.ts'
 import { seconds } from '../../../base/time.ts'
 import { clusterStatus } from '../../../sim/host/cluster-status.ts'
 import type { ListedMember, MemberRole } from '../../../sim/host/member-view.ts'
-import { isDisturbedForever } from '../../../world/actions/active-faults.ts'
+import { isDisturbedForever } from '../../../world/actions/impact.ts'
 import { formMajority, holdMajority, raftVoters, type Voters } from '../../../world/voters.ts'
 import {
   describeViolation,

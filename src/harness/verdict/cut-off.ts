@@ -1,0 +1,67 @@
+// Finds the active fault that keeps a machine from a majority of the voters. A fault that is mild, or
+// that blocks a port or a name which the members do not use, keeps nobody from it.
+
+import { hostOf, isIpAddress, portOf } from '../../base/address.ts'
+import { clusterStatus } from '../../sim/host/cluster-status.ts'
+import type { ActiveFault } from '../../world/actions/action.ts'
+import { listFaultsOn, type Route } from '../../world/actions/impact.ts'
+import { clusterVoters, holdMajority } from '../../world/voters.ts'
+import { isMild } from '../engine/disturbances.ts'
+import { listActiveMembers, type RunView, recordsOf } from '../engine/run-view.ts'
+
+/** Lists the routes to the URLs that a machine advertises. Until it has started etcd, any route may be one. */
+function listRoutes(run: RunView, from: string, to: string): readonly Route[] {
+  const start = recordsOf(run, 'etcd.configured', to).at(-1)?.event
+  const urls = (from === 'operator' ? start?.clientUrls : start?.peerUrls) ?? []
+  if (urls.length === 0) return [{ from, to }]
+  return urls.map((url) => {
+    const name = isIpAddress(hostOf(url)) ? null : hostOf(url)
+    return { from, to, name, isOpen: false, ...(portOf(url) && { port: Number(portOf(url)) }) }
+  })
+}
+
+function listObstacles(run: RunView, routes: readonly Route[]): readonly ActiveFault[] {
+  const { activeFaults } = run.world
+  const faults = activeFaults.map(({ action }) => action)
+  const found = routes.flatMap((route) => listFaultsOn(faults, route))
+  return activeFaults.filter(({ action }) => found.includes(action) && !isMild(run, action))
+}
+
+const listBetween = (run: RunView, a: string, b: string): readonly ActiveFault[] =>
+  listObstacles(run, [...listRoutes(run, a, b), ...listRoutes(run, b, a)])
+
+function reachesMajority(run: RunView, machine: string): boolean {
+  const { current } = run.world.membership
+  const reached = current.voters.filter((peer) => listBetween(run, machine, peer).length === 0)
+  return holdMajority(reached, clusterVoters(current))
+}
+
+/** Returns the machine of the leader, unless a fault keeps it from a majority. */
+export function findReachableLeader(run: RunView): string | undefined {
+  const machine = clusterStatus(listActiveMembers(run)).leader?.machine
+  return machine !== undefined && reachesMajority(run, machine) ? machine : undefined
+}
+
+export function findSeparatingFault(run: RunView, machine: string): ActiveFault | undefined {
+  const { members, voters } = run.world.membership.current
+  // A fault of a peer as a whole counts against that peer.
+  const findOnWayTo = (peers: readonly string[], list = listBetween) =>
+    [machine, ...peers].flatMap((peer) =>
+      list(run, machine, peer).filter(
+        (fault) => peer === machine || !list(run, peer, peer).includes(fault),
+      ),
+    )[0]
+  // A machine that has yet to join may know only one of the voters, and may need any name or port.
+  if (!members.includes(machine))
+    return findOnWayTo(voters, (_, from, to) =>
+      listObstacles(run, [
+        { from, to },
+        { from: to, to: from },
+      ]),
+    )
+  const leader = findReachableLeader(run)
+  if (leader === undefined) return findOnWayTo(reachesMajority(run, machine) ? [] : voters)
+  // The majority works through its leader, which in turn needs its clients.
+  if (leader !== machine) return findOnWayTo([leader])
+  return listObstacles(run, listRoutes(run, 'operator', machine))[0]
+}
