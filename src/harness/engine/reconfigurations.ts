@@ -22,11 +22,15 @@ interface Reconfiguration {
   readonly isLearner: boolean
 }
 
-const RECONFIGURING_COMMANDS: readonly (CommandName | undefined)[] = [
+const MEMBER_COMMANDS: readonly (CommandName | undefined)[] = [
   'member add',
   'member remove',
   'member update',
   'member promote',
+]
+
+const RECONFIGURING_COMMANDS: typeof MEMBER_COMMANDS = [
+  ...MEMBER_COMMANDS,
   'snapshot save',
   'snapshot status',
   'snapshot restore',
@@ -65,6 +69,13 @@ function readHttpChange(action: Exclude<RequestAction, { kind: 'etcdctl' }>) {
   if (!isWrite || (route.kind !== 'members' && route.kind !== 'cluster-config')) return undefined
   const isRemoval = route.kind === 'members' && method !== 'POST'
   return { request: `${method} ${route.path} ${body}`, isRemoval, isLearner: false }
+}
+
+/** Returns true for a step or a request that adds, removes, updates or promotes a member. */
+export function changesMembers(action: Action): boolean {
+  if (!isRequestAction(action)) return isMemberChange(action)
+  if (action.kind !== 'etcdctl') return readHttpChange(action) !== undefined
+  return MEMBER_COMMANDS.includes(readCommand(action).name)
 }
 
 /** Describes a request that changes the members or their data, and whether it has succeeded. */

@@ -1,4 +1,4 @@
-// The three conditions under which `world.eventually` accepts assertions that hold.
+// The three conditions under which `by` and `world.eventually` accept assertions that hold.
 //
 // A step takes time to show. A follower applies a write after the leader has answered, and an isolated
 // leader steps down only after a timeout. Until then, their state is the one from before the step. A wait
@@ -17,10 +17,13 @@ import { leaderOf, memberOn } from './assertions/state.ts'
 import { listActiveMembers, type RunView, recordsOf } from './run-view.ts'
 
 /**
- * By cluster ID: the last index of the longest log that a running member had at the call. The commit
- * index would not do, because a leader that crashes takes it along.
+ * By cluster ID: the last index of the longest log that a running member had when the wait began. A
+ * file's `by` begins anew at each fault and each start of etcd. The commit index would not do, because a
+ * leader that crashes takes it along.
  */
 export type LogEnds = ReadonlyMap<string | null, number>
+
+export const needsLogEnds = ({ kind }: Assertion): boolean => kind === 'store' || kind === 'members'
 
 export function findLogEnds(run: RunView): LogEnds {
   const logs = run
@@ -39,7 +42,7 @@ export function findLogEnds(run: RunView): LogEnds {
 /** Returns a clause that names the condition which is not met, or undefined if the assertions count. */
 export function findUnmetCondition(
   assertions: readonly Assertion[],
-  logEnds: LogEnds,
+  logEnds: LogEnds | undefined,
   { view: run, aliases }: Evaluation,
 ): string | undefined {
   const bound = assertions
@@ -48,8 +51,9 @@ export function findUnmetCondition(
   const check = (assertion: Assertion): string | undefined => {
     switch (assertion.kind) {
       case 'store':
-      case 'members':
         return checkCatchUp(run, assertion.on ?? leaderOf(run), logEnds)
+      case 'members':
+        return checkChanges(run, bound) ?? checkCatchUp(run, assertion.on ?? leaderOf(run), logEnds)
       case 'leader':
         return checkLeader(run, leaderOf(run))
       case 'leaders':
@@ -94,12 +98,12 @@ function hearsMajority(run: RunView, { machine, view }: RunningMember): boolean 
   return holdMajority(heard, own.count > 0 ? own : clusterVoters(membership.current))
 }
 
-function checkCatchUp(run: RunView, machine: string | null, ends: LogEnds): string | undefined {
+function checkCatchUp(run: RunView, machine: string | null, ends?: LogEnds): string | undefined {
   const member = findMember(run, machine)
   if (member === undefined) return undefined
   const { appliedIndex, clusterId } = member.view
   const leader = findWorkingLeader(run, member)
-  const end = ends.get(clusterId ?? run.world.membership.current.clusterId) ?? 0
+  const end = ends?.get(clusterId ?? run.world.membership.current.clusterId) ?? 0
   // A new leader may have dropped uncommitted entries, and a forced recovery even committed ones.
   const index = Math.min(end, leader?.view.lastIndex ?? end)
   if (appliedIndex >= index) return undefined
@@ -107,7 +111,7 @@ function checkCatchUp(run: RunView, machine: string | null, ends: LogEnds): stri
     ? run.world.connectivity.canHear(leader.machine, member.machine)
     : hearsMajority(run, member)
   if (!canCatchUp) return undefined
-  return `${machine} has not caught up: it has applied ${appliedIndex} of the ${index} entries that the log had at the call`
+  return `${machine} has not caught up: it has applied ${appliedIndex} of the ${index} entries that the log had when the wait began`
 }
 
 function checkLeader(run: RunView, machine: string | null | undefined): string | undefined {

@@ -150,7 +150,8 @@ export interface ScenarioStep {
 export type Timing =
   /**
    * The assertions must hold at some time up to `until`. A state must become true after the last
-   * fault in the window, or be true at `until`.
+   * fault in the window, or be true at `until`. Without `from`, what the boot has done may not
+   * count; see engine/boot-phase.ts.
    */
   | { readonly kind: 'by'; readonly from?: SimTime; readonly until: SimTime }
   /** After all events at that time have been processed. */

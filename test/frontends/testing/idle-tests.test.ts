@@ -113,41 +113,6 @@ describe('by warns of a match that precedes the first step', () => {
   })
 })
 
-describe('by warns of a state that only the boot has met', () => {
-  type Expectation = NonNullable<ScenarioInput['expect']>[number]
-  const removal = (at: string) => [{ at, 'remove-member': 'm3' }]
-  const all = { members: ['m1', 'm2', 'm3'], healthy: true }
-  const listWarnings = (expectation: Expectation, steps: ScenarioInput['steps']) => {
-    const run = runScenario(scenario({ cluster: 3, steps, expect: [expectation], duration: '20s' }))
-    expect(run.failures).toEqual([])
-    return run.warnings.map(({ message }) => message)
-  }
-
-  test('if it is false at the deadline', () => {
-    expect(listWarnings({ by: '11s', ...all }, removal('10s'))).toEqual([
-      expect.stringMatching(/became true at .* before the first step, at 10s.*"since: 0s"/),
-    ])
-  })
-
-  test.for<Expectation>([
-    { by: '11s', since: '0s', ...all },
-    { by: '9s', ...all },
-    { by: '11s', leader: 'any' },
-  ])('but not for %j', (expectation) => {
-    expect(listWarnings(expectation, removal('10s'))).toEqual([])
-  })
-
-  test('nor if it has become true again since the first step', () => {
-    const steps = [
-      { at: '8s', 'remove-member': 'm3' },
-      { at: '8.5s', join: 'm3' },
-      ...removal('19s'),
-    ]
-
-    expect(listWarnings({ by: '20s', ...all }, steps)).toEqual([])
-  })
-})
-
 describe('a step without an effect says', () => {
   longTest('that runApp has stopped an application with open timers', () =>
     expect(

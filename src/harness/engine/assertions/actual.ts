@@ -50,8 +50,12 @@ export function observeHistory(
   aliases: Aliases,
   from: SimTime,
 ): Observation {
-  const { count, lastMatch } = history
+  const { count, lastMatch, discardedAt } = history
   const at = lastMatch === null ? '' : ` at ${formatTimeMs(lastMatch.t)}`
+  if (count === 0 && discardedAt !== undefined) {
+    const actual = `it matched${at}, and not after the first fault or change of members, at ${formatTimeMs(discardedAt)}. If you mean that earlier match, add "since: 0s"`
+    return { actual, received: 'count: 0' }
+  }
   switch (assertion.kind) {
     case 'journal': {
       if (lastMatch?.event.kind !== 'journal.line')

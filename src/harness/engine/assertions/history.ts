@@ -25,6 +25,8 @@ export interface History {
   readonly count: number
   /** The latest matching event. Null for an assertion about a request. */
   readonly lastMatch: TraceRecord | null
+  /** The time of the fault or change of members at which `by` has reset the count. */
+  readonly discardedAt?: SimTime
   /** Null unless the assertion is about a request that has been sent. */
   readonly request: RequestOutcome | null
   /** The length of the request's output or response body when the window began. */

@@ -29,8 +29,6 @@ interface Subject {
   readonly operations: number | undefined
   /** Under `never`, true if the inspected members were running at some time in the window. */
   readonly wasObservable: boolean
-  /** Under `by`, if the state is false at the deadline: the last time at which it became true. */
-  readonly lastHeldAt: SimTime | undefined
 }
 
 /** Returns a clause that says why an assertion had nothing to look at, or undefined if it had something. */
@@ -51,14 +49,12 @@ export function findVacuity(subject: Subject, view: RunView): string | undefined
   return absence ?? explainEarlyMatch(subject, view)
 }
 
-/** Explains why a `by` without `since` says nothing about the steps in its window: the boot has met it. */
+/** Explains why a `by` without `since` on an event says nothing about the steps in its window. */
 function explainEarlyMatch(subject: Subject, view: RunView): string | undefined {
-  const { assertion, timing, lastHeldAt } = subject
+  const { assertion, timing } = subject
   if (timing.kind !== 'by' || timing.from !== undefined) return undefined
   const stepAt = view.scenario.steps.reduce((first, { at }) => Math.min(first, at), NEVER)
   if (stepAt >= timing.until) return undefined
-  if (lastHeldAt !== undefined && lastHeldAt < stepAt)
-    return `it became true at ${formatTimeMs(lastHeldAt)}, before the first step, at ${formatTimeMs(stepAt)}, and is false at the deadline. If you mean that earlier state, add "since: 0s"`
   if (!isHistoryAssertion(assertion) || !view.isTraceComplete) return undefined
   if (assertion.kind === 'event' && assertion.count !== null) return undefined
   const kinds = new Set(EVENT_KINDS.filter((kind) => canMatchKind(assertion, kind)))
