@@ -168,12 +168,13 @@ describe.each<
     { 'etcd-version': '3.4' },
   ],
 ])('the warning of %s (%#)', (item, entries, advice, followed, added?: Partial<ScenarioInput>) => {
-  test('fails under strict, and prints its item and its advice', () => {
-    const { failures, warnings } = run(strictly(entries))
+  test('fails the run, with its advice and a line that accepts it', () => {
+    const { failures, warnings } = run({ ...strictly(entries), strict: false })
 
     expect(warnings).toMatchObject([{ kind: 'not-simulated', subject: item }])
-    expect(failures[0]?.message).toContain(`add "${item}" to "allow-skipped"`)
-    expect(failures[0]?.message).toContain(advice)
+    expect(failures[0]?.message).toMatch(/^etcdsim cannot tell/)
+    expect(failures[0]?.hint).toContain(advice)
+    expect(failures[0]?.hint?.split('\n').at(-1)).toBe(`'allow-skipped': ["${item}"],`)
   })
 
   test('ends with its item', () => {
@@ -202,6 +203,15 @@ describe.each<[string, Entries]>([
     expect(warnings[0]?.message).toContain('`podman run`')
     expect(warnings[0]?.message).not.toContain('allow-skipped')
   })
+
+  test('is accepted if the scenario asserts that no cluster forms, but not by an absence', () => {
+    const input = { ...strictly(entries, [item]), 'allow-etcd-failure': true, strict: false }
+
+    expect(run({ ...input, expect: [{ at: '6s', leader: 'none' }] }).failures).toEqual([])
+    expect(run({ ...input, expect: [{ never: { 'exit-code': 1 } }] }).failures).toMatchObject([
+      { name: 'not-simulated' },
+    ])
+  })
 })
 
 const AFTER_CERTS = `${NEEDS_CERTS}\nAfter=certs.service`
@@ -214,7 +224,7 @@ test.each([
 ])("a program in the machine's image counts as installed once %s is accepted", (item, entries) => {
   const { failures, warnings } = run(strictly(entries))
 
-  expect(failures).toMatchObject([{ kind: 'system' }])
+  expect(failures[0]?.message).toMatch(/^etcdsim cannot tell whether etcd would start/)
   expect(warnings.at(-1)?.message).toContain(`add "${item}"`)
   expect(run(strictly(entries, [item])).failures).toEqual([])
 })
@@ -319,7 +329,7 @@ test('an accepted unit hides no warning of another one, and no failure', () => {
   expect(subjectsOf(input)).toEqual(['more.service'])
   expect(
     run({ ...input, expect: [{ at: '6s', store: { a: 'b' }, on: 'm1' }] }).failures,
-  ).toMatchObject([{ kind: 'expectation' }])
+  ).toMatchObject([{ kind: 'expectation' }, { name: 'not-simulated' }])
 })
 
 test('all parts of a helper are one warning', () => {

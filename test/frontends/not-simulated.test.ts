@@ -1,5 +1,5 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { simulate } from '../../src/frontends/testing/testing.ts'
+import { check, simulate } from '../../src/frontends/testing/testing.ts'
 import { runScenario, scenario } from '../../src/index.ts'
 import { etcdsim, writeTempFile } from './cli/run-cli.ts'
 
@@ -53,15 +53,48 @@ duration: 5s
   expect(out + err).toContain('because etcdsim does not simulate -http-read-timeout.')
 })
 
-test('the library names the flag that is not simulated', async () => {
+test('the library fails for a flag that is not simulated, until it is accepted', async () => {
   const printed = vi.spyOn(console, 'error').mockImplementation(() => undefined)
   onTestFinished(() => printed.mockRestore())
+  const cluster = { size: 1, flags: ['--host-whitelist=a'] }
 
-  await simulate({ cluster: { size: 1, flags: ['--host-whitelist=a'] } }, {}, (world) =>
+  await expect(simulate({ cluster }, {}, (world) => world.advance('1s'))).rejects.toThrow(WARNING)
+  await expect(check({ cluster, duration: '5s' }, { runs: 3 })).rejects.toThrow(WARNING)
+  await simulate({ cluster, 'allow-skipped': ['--host-whitelist'] }, {}, (world) =>
     world.advance('1s'),
   )
+})
 
-  expect(printed.mock.calls).toEqual([[expect.stringContaining(WARNING)]])
+test('the printed line accepts all items, also those that were accepted before', async () => {
+  const text = `cluster: { size: 1, flags: [--host-whitelist=a, --proxy-read-timeout=5] }
+etcd-version: "3.5"
+duration: 5s
+`
+  const run = (added: string) => etcdsim('run', writeTempFile('a.yaml', text + added))
+
+  const failed = await run('allow-skipped: [--proxy-read-timeout]')
+  const [line = ''] = /allow-skipped: \[.*/.exec(failed.out) ?? []
+
+  expect([failed.code, line]).toEqual([1, expect.stringMatching(/proxy-read.*host-whitelist/)])
+  expect(await run(line)).toMatchObject({ code: 0, out: expect.not.stringContaining('warning') })
+})
+
+test('a search fails once, and shrinks nothing', async () => {
+  const { code, out } = await etcdsim('fuzz', writeTempFile('a.yaml', SCENARIO), '--runs', '20')
+
+  expect(code).toBe(1)
+  expect(out.match(/^FAILED/gm)).toHaveLength(1)
+  expect(out).not.toMatch(/shrunk|of 20/i)
+})
+
+test.each([
+  ['validate', 0],
+  ['walk', 1],
+])('%s shows such a run, and exits with %i', async (command, code) => {
+  const result = await etcdsim(command, writeTempFile('a.yaml', SCENARIO))
+
+  expect(result.code).toBe(code)
+  expect(result.out).toMatch(command === 'walk' ? /LEADER/ : /host-whitelist/)
 })
 
 test('a member that advertises only a Unix socket is healthy, with a warning', () => {

@@ -4,6 +4,7 @@
 import { expect, test } from 'vitest'
 import { parse, stringify } from 'yaml'
 import { EXAMPLES } from '../../scripts/docs/reference.ts'
+import { isNotSimulated } from '../../src/harness/engine/failure.ts'
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
 import { runScenario, SimError } from '../../src/index.ts'
 import { IS_FULL_SUITE, sampleCases } from '../support/long-suite.ts'
@@ -121,9 +122,9 @@ function outcomeOf(example: object) {
   try {
     const run = runScenario(load(example))
     return {
-      failures: run.failures.map(({ kind }) => kind),
+      // etcd 3.4 stands in for etcd 2, and a container has no volume.
+      failures: run.failures.filter((one) => !isNotSimulated(one)).map(({ kind }) => kind),
       expectations: run.expectations.map(({ holds }) => holds),
-      // A run with etcd 2 rightly warns that etcd 3.4 stands in for it.
       warnings: run.warnings.map(({ kind }) => kind).filter((kind) => kind !== 'not-simulated'),
       faults: run.evidence?.faults,
     }

@@ -18,6 +18,7 @@ import { hashToHexId } from '../../base/hash.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { DEFAULT_ETCD_VERSION, requireEtcdVersion } from '../../base/version.ts'
 import { bugNames } from '../../harness/engine/compile.ts'
+import { isUnshrinkable } from '../../harness/engine/failure.ts'
 import { Simulation } from '../../harness/engine/simulation.ts'
 import {
   SIMULATION_OPTIONS,
@@ -327,7 +328,7 @@ async function shrinkFailure(
   const { seed, run, failsWithoutFaults } = failed
   const { scenario, verdict, failures } = run
   const label = `${scenario.file ?? scenario.name} with seed ${seed}${failsWithoutFaults ? ', without generated faults' : ''}`
-  if (failures.every(({ kind }) => kind === 'warning') && verdict.kind === 'failed')
+  if (failures.every(isUnshrinkable) && verdict.kind === 'failed')
     return new RunFailedError(
       () => failures,
       () => `Failed in ${label}: ${verdict.reasons.join('\n')}`,

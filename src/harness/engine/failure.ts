@@ -19,7 +19,7 @@ export interface RunFailure {
    * `system` means that etcd broke by itself, or that the cluster never came up.
    * `warning` is a `RunWarning` under `strict`.
    * `limit` means that the run could not be checked to its end, because of `maxEvents`
-   * or `retainEvents`. `test` means that an application test threw an error, and occurs only in the
+   * or `retainEvents`, or has left out something that is `not-simulated`. `test` means that an application test threw an error, and occurs only in the
    * traces that `etcdsim/testing` saves.
    */
   readonly kind:
@@ -104,6 +104,16 @@ export interface FailureFacts extends Omit<RunFailure, 'signature'> {
   /** The expectation that failed. */
   readonly expectation?: Expectation
 }
+
+/** The name of the failure for the items that `allow-skipped` lacks. */
+export const NOT_SIMULATED = 'not-simulated'
+
+export const isNotSimulated = ({ kind, name }: Pick<RunFailure, 'kind' | 'name'>): boolean =>
+  kind === 'limit' && name === NOT_SIMULATED
+
+/** Returns true for a failure about what a run lacks, which removing more of the run cannot explain. */
+export const isUnshrinkable = (failure: Pick<RunFailure, 'kind' | 'name'>): boolean =>
+  failure.kind === 'warning' || isNotSimulated(failure)
 
 /** Returns true for the failure of a built-in invariant, or of a property of the user's. */
 export const isViolation = ({ kind }: Pick<RunFailure, 'kind'>): boolean =>

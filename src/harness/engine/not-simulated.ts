@@ -1,9 +1,11 @@
 // Collects what a run was asked for and does not simulate. There is one warning for each item of
 // `allow-skipped`, which is its subject, however many machines, files and lines it concerns.
+// The items that the scenario has not accepted also fail the run, together.
 
 import { capitalize } from '../../base/text/capitalize.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
+import type { SimTime } from '../../base/time.ts'
 import { ETCD2_RELEASE, findNearestVersion } from '../../base/version.ts'
 import type { EtcdTransientEvent } from '../../etcd/shared/event.ts'
 import type { ConfigFilesWritten } from '../../machine/cloudinit/event.ts'
@@ -13,7 +15,7 @@ import type { DomainEvent } from '../../sim/host/event.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import type { TraceRecord, WorldSink } from '../../world/trace-record.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import type { RunWarning } from './failure.ts'
+import { type FailureFacts, NOT_SIMULATED, type RunWarning } from './failure.ts'
 
 const ETCD2: Omission = {
   item: 'etcd2',
@@ -39,13 +41,13 @@ export interface NotSimulatedWarning extends RunWarning {
   readonly file?: string | undefined
 }
 
-type Settings = Pick<Scenario, 'machines' | 'allowedSkips'>
+type Settings = Pick<Scenario, 'machines' | 'allowedSkips' | 'file'>
 
 export class NotSimulatedSettings implements WorldSink {
   private readonly scenario: Settings
   private readonly findings: Finding[]
   /** True once etcd has run on a machine other than those of the discovery service. */
-  private hasEtcd: boolean
+  hasEtcd: boolean
   /** Each user-data that has been examined, with the paths of its machine's files. */
   private readonly examined = new Set<string>()
 
@@ -55,20 +57,49 @@ export class NotSimulatedSettings implements WorldSink {
     this.hasEtcd = hasEtcd
   }
 
-  /** The warnings that the scenario has not accepted. It can accept none if no etcd has run. */
+  /** The warnings that the scenario has not accepted. If no etcd has run, any item may be the reason. */
   get warnings(): readonly NotSimulatedWarning[] {
-    const isListed = (item: string) => this.scenario.allowedSkips?.some((one) => one.item === item)
     return this.items
-      .filter((item) => !(this.hasEtcd && isListed(item)))
+      .filter((item) => !(this.hasEtcd && this.isAccepted(item)))
       .map((item) => {
-        const findings = this.findings.filter((one) => one.item === item).sort(byFile)
+        const findings = this.findingsOf(item)
         const advice = findings[0]?.fix === undefined ? 'To accept that' : 'To accept it instead'
         const accept = ` ${advice}, add ${JSON.stringify(item)} to "allow-skipped" in the scenario.`
-        const mayHelp = (this.hasEtcd || findings[0]?.isBesideEtcd) && !isListed(item)
+        const mayHelp = (this.hasEtcd || findings[0]?.isBesideEtcd) && !this.isAccepted(item)
         const message = describe(findings) + (mayHelp ? accept : '')
         const file = findings[0]?.source?.file
         return { kind: 'not-simulated', subject: item, message, location: null, file }
       })
+  }
+
+  /**
+   * Returns one failure for all items that the scenario has not accepted, or none.
+   * @param acceptsNoEtcd True if the scenario asserts what happens although no etcd starts.
+   */
+  listFailures(at: SimTime, acceptsNoEtcd: boolean): readonly FailureFacts[] {
+    const { allowedSkips = [], file } = this.scenario
+    const unlisted = this.items.filter((item) => !this.isAccepted(item)).sort()
+    const open = unlisted.length > 0 || this.hasEtcd || acceptsNoEtcd ? unlisted : this.items
+    if (open.length === 0) return []
+    const quote = (item: string) => JSON.stringify(item)
+    const all = [...allowedSkips.map(({ item }) => item), ...open].map(quote).join(', ')
+    const line = file === null ? `'allow-skipped': [${all}],` : `allow-skipped: [${all}]`
+    const subject = this.hasEtcd ? 'this run would pass' : 'etcd would start'
+    const message = `etcdsim cannot tell whether ${subject} on real machines, because it does not simulate ${formatNameList(open.map(quote))}.`
+    const remedy =
+      unlisted.length > 0
+        ? ['If that cannot change the outcome, accept it with this line in the scenario:', line]
+        : ['No etcd has started here, so "allow-skipped" counts only if you assert that outcome.']
+    const hint = [...open.map((item) => describe(this.findingsOf(item))), ...remedy].join('\n')
+    return [{ kind: 'limit', name: NOT_SIMULATED, message, hint, at, location: null }]
+  }
+
+  private findingsOf(item: string): readonly Finding[] {
+    return this.findings.filter((one) => one.item === item).sort(byFile)
+  }
+
+  private isAccepted(item: string): boolean {
+    return this.scenario.allowedSkips?.some((one) => one.item === item) === true
   }
 
   /** A warning for each item of `allow-skipped` that matches nothing so far. */

@@ -40,6 +40,7 @@ import type { Scenario } from '../scenario/scenario.ts'
 import { formatFields } from '../scenario/serialize/assertions.ts'
 import {
   type AssertionEvidence,
+  assertsOutcome,
   countAssertions,
   warnOfIdleAssertions,
 } from './evidence/assertions.ts'
@@ -138,6 +139,20 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
   // 3. etcd broke by itself. 4. The cluster never came up.
   const { exits, neverUp } = system
 
+  // Causes come before their effects. Rule 4 and the warnings add nothing to a more specific failure.
+  const found = [...listLimitFailures(end, simulation), ...exits, ...steps, ...claims]
+  // 5. Something was not simulated. If no etcd has started, that may be the cause of all the rest.
+  const { notSimulated } = simulation.parts
+  if (!notSimulated.hasEtcd) {
+    const isIntended = hasGeneratedFaults || assertsOutcome(input)
+    const at = Math.min(now, ...found.map((failure) => failure.at))
+    found.unshift(...notSimulated.listFailures(at, isIntended))
+  }
+  if (found.length === 0) found.push(...neverUp)
+  if (found.length === 0 && simulation.options.failOnKnownBugs)
+    found.push(...listKnownExits(simulation))
+  if (notSimulated.hasEtcd) found.push(...notSimulated.listFailures(now, true))
+
   const isAsWritten =
     !hasGeneratedFaults && !simulation.options.isDrawn && scenario.saved === undefined
   const warnings = [
@@ -152,16 +167,10 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
           ...(options.bodyWarnings ?? []),
         ]),
     ...system.warnings,
-    ...simulation.parts.notSimulated.warnings,
-    ...(isAsWritten ? simulation.parts.notSimulated.unusedItems : []),
+    ...(found.length > 0 ? notSimulated.warnings : []),
+    ...(isAsWritten ? notSimulated.unusedItems : []),
     ...warnOfDroppedChecks(simulation.droppedChecks),
   ]
-
-  // Causes come before their effects. Rule 4 and the warnings add nothing to a more specific failure.
-  const found = [...listLimitFailures(end, simulation), ...exits, ...steps, ...claims]
-  if (found.length === 0) found.push(...neverUp)
-  if (found.length === 0 && simulation.options.failOnKnownBugs)
-    found.push(...listKnownExits(simulation))
   if (found.length === 0 && isStrictRun(simulation))
     found.push(...warnings.map((one) => describeWarning(one, now)))
   const failures = found

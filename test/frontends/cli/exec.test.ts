@@ -50,13 +50,26 @@ test('names --max-time if that ended the search before any fault', async () => {
 })
 
 test('--strict fails a run that has a warning', async () => {
-  const yaml =
-    '{ etcd-version: "3.5", cluster: { size: 1, flags: [--proxy-read-timeout=5] }, duration: 10s }'
+  const yaml = '{ cluster: 1, allow-skipped: [--no-such-item], duration: 10s }'
   const options = ['--scenario', writeTempFile('warns.yaml', yaml), '--max-time', '1ms']
   const exec = (...args: string[]) => etcdsim('exec', ...options, ...args, ...node(PUT))
 
   expect((await exec()).err).not.toContain('EXEC_FAILS_WITHOUT_FAULTS')
-  expect((await exec('--strict')).err).toMatch(/proxy-read-timeout.*EXEC_FAILS_WITHOUT_FAULTS/s)
+  expect((await exec('--strict')).err).toMatch(/no-such-item.*EXEC_FAILS_WITHOUT_FAULTS/s)
+})
+
+test('fails for what is not simulated, with the line that accepts it', async () => {
+  const yaml = '{ cluster: { size: 1, flags: [--host-whitelist=a] }, duration: 10s }'
+
+  const { code, err } = await etcdsim(
+    'exec',
+    '--scenario',
+    writeTempFile('a.yaml', yaml),
+    ...node(PUT),
+  )
+
+  expect(code).toBe(2)
+  expect(err).toMatch(/cannot tell.*^allow-skipped: \["--host-whitelist"\]$/ms)
 })
 
 test("prints a command's output after the hint", async () => {

@@ -70,8 +70,8 @@ export function normalizeOutput(text: string): string {
       .replaceAll(`${folder}/`, '')
       // A GitHub annotation escapes the colon after a drive letter of Windows.
       .replaceAll(`${folder.replace(':', '%3A')}/`, '')
-      .replace(/etcdsim [\d.]+, Node [\d.]+/g, 'etcdsim X, Node Y')
-      .replace(/(<property name="(?:etcdsim|node)" value=")[\d.]+/g, '$1X')
+      .replace(/etcdsim [\w.-]+, Node [\d.]+/g, 'etcdsim X, Node Y')
+      .replace(/(<property name="(?:etcdsim|node)" value=")[\w.-]+/g, '$1X')
       .replace(/ time="[\d.]+"/g, ' time="T"')
   )
 }

@@ -25,6 +25,7 @@ test('a first start that leaves a WAL without members is named in the warning an
         { by: '5s', 'exit-code': 1 },
         { at: '15s', leader: 'any' },
       ],
+      'allow-skipped': ['--auth-token'],
       duration: '15s',
     }),
   )

@@ -3,7 +3,7 @@ import { formatDuration } from '../../../base/text/duration.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
 import { type SimTime, seconds } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
-import { formatReason } from '../../../harness/engine/failure.ts'
+import { formatReason, isNotSimulated } from '../../../harness/engine/failure.ts'
 import { runScenario } from '../../../harness/run/run.ts'
 import { differs, type Row } from '../../../interop/confirm/compare.ts'
 import {
@@ -66,11 +66,13 @@ export async function confirmCommand(
     // The real run repeats the simulated processes, so it leaves out the same parts of user-data.
     const mayHaveUserData = scenario.machines.some(({ etcd, bare }) => etcd === undefined && !bare)
     const run = mayHaveUserData ? runScenario(scenario, { seed, bugs: bugs ?? [] }) : undefined
-    for (const { kind, message } of run?.warnings ?? [])
-      if (kind === 'not-simulated') terminal.out(`warning: ${loaded.name}: ${message}\n`)
+    const skipped = run?.failures.find(isNotSimulated)
     if ('reason' in prepared) {
       terminal.out(`${loaded.name}: cannot run: ${prepared.reason}.\n`)
       code = 2
+    } else if (skipped !== undefined) {
+      terminal.out(`${loaded.name}: not confirmed: ${formatReason(skipped)}\n`)
+      code ||= 1
     } else runnable.push(prepared)
   }
   const names = runnable.map(({ plan }) => plan.scenario.name)

@@ -14,6 +14,7 @@ import { formatCount } from '../../../base/text/format-count.ts'
 import { shellQuote } from '../../../base/text/shell-quote.ts'
 import { type Micros, minutes, ms, seconds } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
+import { isNotSimulated } from '../../../harness/engine/failure.ts'
 import { Simulation } from '../../../harness/engine/simulation.ts'
 import { formatEtcdsimCommand } from '../../../harness/files/launch.ts'
 import { packageVersion } from '../../../harness/files/package.ts'
@@ -386,6 +387,13 @@ function requirePassWithoutFaults(
   const reasons = verdict.reasons.join('\n')
   const output = formatOutput(execution)
   const excerpt = output.length === 0 ? {} : { excerpt: output.join('\n') }
+  const [skipped] = execution.run.failures.filter(isNotSimulated)
+  if (skipped !== undefined)
+    throwIssue({
+      code: 'EXEC_FAILS_WITHOUT_FAULTS',
+      message: skipped.message,
+      hint: `\n${skipped.hint}\n`,
+    })
   if (execution.calls.length > 0)
     throwIssue({
       code: 'EXEC_FAILS_WITHOUT_FAULTS',

@@ -6,7 +6,7 @@ import { formatCount } from '../../../base/text/format-count.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import type { RunFailure, RunWarning } from '../../../harness/engine/failure.ts'
 import { locateTroubleshootingPage } from '../../../harness/files/package.ts'
-import { formatFailures } from '../../../harness/report/format-failures.ts'
+import { formatFailures, showsNotSimulated } from '../../../harness/report/format-failures.ts'
 import { formatFacts, formatReport } from '../../../harness/report/format-report.ts'
 import type { Report } from '../../../harness/report/report.ts'
 import type { DeterminismResult } from '../../../harness/run/determinism-check.ts'
@@ -244,6 +244,7 @@ export class CheckTally {
     const unreported = warnings.filter(
       ({ kind, message }) =>
         (verdict === 'passed' || kind !== 'unhealthy') &&
+        (kind !== 'not-simulated' || !showsNotSimulated(failures)) &&
         failures.every((one) => one.message !== message),
     )
     for (const [subject, warning] of new Map(unreported.map((one) => [one.subject, one]))) {

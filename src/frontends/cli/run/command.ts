@@ -8,7 +8,9 @@
 import { throwIssue } from '../../../base/errors.ts'
 import type { Micros } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
+import { isNotSimulated } from '../../../harness/engine/failure.ts'
 import { packageVersion } from '../../../harness/files/package.ts'
+import { runScenario } from '../../../harness/run/run.ts'
 import { isStrictRun } from '../../../harness/verdict/verdict.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { formatSkipped, formatWarnings, renderIssues } from '../error-handler.ts'
@@ -109,7 +111,9 @@ async function runOnce(
   const { signal } = interruption
   void terminal.interrupted?.().then(() => interruption.abort())
   const requests =
-    search?.strategy === 'every-step' ? await requestEveryStep(settings, options) : inputs.requests
+    search?.strategy === 'every-step'
+      ? await requestEveryStep(settings, options)
+      : inputs.requests.map((request) => limitIfNotSimulated(request, settings, options))
   const plan = planRuns(requests, { seed, seeds, shard, isSearch, inRounds: maxTime !== undefined })
   const resumeFile = options.resume === undefined ? null : new ResumeFile(options.resume, settings)
   const jobs = chooseJobCount(plan, settings, options.jobs, terminal)
@@ -166,6 +170,19 @@ async function runOnce(
   for (const text of [...idle, ...unmet]) terminal.err(`warning: ${text}\n`)
   if (loaded.invalidFiles.length > 0) return 2
   return hasPassed ? 0 : 1
+}
+
+/** A search of a scenario that skips something which it has not accepted fails once, and not for each seed. */
+function limitIfNotSimulated(
+  request: ScenarioRequest,
+  { search, extensions, bugs }: RunSettings,
+  { seeds }: RunCommandOptions,
+): ScenarioRequest {
+  const { scenario } = request
+  const [seed, another] = seeds === undefined ? [] : iterateSeeds(seeds)
+  if (!search || scenario.fuzz || request.seed || !seed || !another) return request
+  const { failures } = runScenario(scenario, { ...loadExtensions(extensions, bugs), seed })
+  return failures.some(isNotSimulated) ? { scenario, seed } : request
 }
 
 /**

@@ -1,6 +1,7 @@
 // The runs of a plan, as a subject of the search. Each is a task for the worker pool.
 
 import { assertDefined } from '../../../base/assert.ts'
+import { isUnshrinkable } from '../../../harness/engine/failure.ts'
 import { listCoveragePoints } from '../../../search/coverage.ts'
 import { excuseIdleFaults } from '../../../search/idle-faults.ts'
 import type { Subject } from '../../../search/search.ts'
@@ -71,8 +72,7 @@ export function createPlanSubject(
       const { verdict, failures } = report
       // An expected failure, such as a known upstream bug, is shrunk only if the job is that single run.
       const isChosen = verdict === 'failed' || (plan.count === 1 && failures.length > 0)
-      // A warning is about what a run lacks, so removing more of the run explains nothing.
-      return shrinker && isChosen && failures[0]?.kind !== 'warning'
+      return shrinker && isChosen && !failures.slice(0, 1).some(isUnshrinkable)
         ? failureKey(report)
         : undefined
     },

@@ -1,5 +1,6 @@
 import { Simulation } from '../../../harness/engine/simulation.ts'
 import { formatWithoutCommand, listRepeatCommand } from '../../../harness/report/experiment.ts'
+import { showsNotSimulated } from '../../../harness/report/format-failures.ts'
 import { describeWhatIf } from '../../../harness/report/what-if.ts'
 import { formatReproCommand, type Run, runScenario } from '../../../harness/run/run.ts'
 import {
@@ -94,11 +95,11 @@ export function finishWalk(
   { style, without, written }: WalkedRun & { readonly style: WalkthroughOptions },
   terminal: Terminal,
 ): ExitCode {
-  for (const { kind, message } of run.warnings) {
-    if (kind === 'not-simulated') terminal.err(`warning: ${message}\n`)
-  }
   // A what-if of a lesson has an answer, and no verdict.
-  if (without !== undefined && written.narration.steps.length > 0) return 0
+  const isAnswer = without !== undefined && written.narration.steps.length > 0
+  for (const { kind, message } of isAnswer || !showsNotSimulated(run.failures) ? run.warnings : [])
+    if (kind === 'not-simulated') terminal.err(`warning: ${message}\n`)
+  if (isAnswer) return 0
   // An explained walkthrough has the report already.
   if (style.explain === true) return run.verdict.kind === 'passed' ? 0 : 1
   return reportVerdict(run, terminal)

@@ -1,4 +1,4 @@
-import type { RunFailure } from '../../../harness/engine/failure.ts'
+import { isNotSimulated, type RunFailure } from '../../../harness/engine/failure.ts'
 
 /** Names a failure in a few words. */
 export function formatFailureTitle({ kind, name, location }: RunFailure): string {
@@ -21,6 +21,8 @@ export function formatFailureTitle({ kind, name, location }: RunFailure): string
     case 'warning':
       return 'A warning fails the strict run'
     case 'limit':
-      return 'The run reaches a limit'
+      return isNotSimulated({ kind, name })
+        ? 'A part of the scenario is not simulated'
+        : 'The run reaches a limit'
   }
 }

@@ -1,4 +1,5 @@
 import type { RunWarning } from '../../engine/failure.ts'
+import { isHistoryAssertion, isNegative } from '../../scenario/timing.ts'
 import type { EvidenceInput } from './finding.ts'
 
 /** Counts of the assertions of a run. */
@@ -32,4 +33,15 @@ export function listAssertedOutages({
       return one.kind === 'diagnosed' && !isNever ? 'diagnosis' : []
     })
   })
+}
+
+/** Returns true if the expectations hold, and state an outage or an event rather than only an absence. */
+export function assertsOutcome({ expectations }: EvidenceInput): boolean {
+  const assertsEvent = expectations.some(({ expectation: { timing, assertions } }) =>
+    assertions.some((one) => isHistoryAssertion(one) && !isNegative(one, timing)),
+  )
+  return (
+    expectations.every(({ holds }) => holds) &&
+    (assertsEvent || listAssertedOutages({ expectations }).length > 0)
+  )
 }

@@ -1,0 +1,115 @@
+// The scenarios in fixtures/verdicts/. The name of each says whether it must fail or pass, as it is
+// written or in a search.
+
+import { readdirSync, readFileSync } from 'node:fs'
+import { describe, expect, test } from 'vitest'
+import { formatCheckName } from '../../../src/harness/engine/failure.ts'
+import type { Step } from '../../../src/harness/scenario/schema.ts'
+import { runScenario } from '../../../src/index.ts'
+import { createSubject, hasFailed, listSeeds, parseText, runText } from '../../search/subjects.ts'
+import { propertyRuns } from '../../support/long-suite.ts'
+
+const FOLDER = new URL('../../fixtures/verdicts/', import.meta.url)
+const read = (name: string) => readFileSync(new URL(`${name}.yaml`, FOLDER), 'utf8')
+
+const FAILED_CHECKS: Readonly<Record<string, string>> = {
+  'fail-by-event-of-boot-with-early-step': 'event',
+  'fail-by-leader-without-quorum': 'leader',
+  'fail-by-members-of-boot': 'healthy',
+  'fail-by-ttl-too-long-with-reboot-04': 'store',
+  'fail-member-never-joined': 'healthy',
+  'fail-mild-reorder': 'exit',
+  'fail-unit-erases-data': 'not-simulated',
+}
+
+const WRITTEN = readdirSync(FOLDER).flatMap((file) => /^(?:fail|pass)-[\w-]+/.exec(file) ?? [])
+
+test.each(WRITTEN)('%s', (name) => {
+  for (const seed of listSeeds(propertyRuns(30))) {
+    const { failures } = runScenario(parseText(read(name)), { seed })
+
+    if (name.startsWith('pass')) expect(failures).toEqual([])
+    else expect(failures.map(formatCheckName)).toContain(FAILED_CHECKS[name])
+  }
+})
+
+const search = (name: string, faults: readonly Step[]) => createSubject(read(name)).run(0, faults)
+
+describe('a fault that delays a boot past a timed step', () => {
+  test.each<[string, Step]>([
+    ['search-pass-late-joiner', { at: '19s', isolate: 'm4', duration: '15s' }],
+    ['search-pass-first-machine-retired', { at: '1.5s', isolate: 'm3', duration: '20s' }],
+  ])('does not fail %s, which is repeated with later steps', (name, fault) => {
+    const result = search(name, [fault])
+    const [firstAt] = result.document.input.steps?.map(({ at }) => at).slice(1, 2) ?? []
+
+    expect(result.run.verdict.kind).toBe('passed')
+    expect(result.gaps?.omissions).toEqual([{ kind: 'postponed', runs: 1 }])
+    expect(firstAt).toMatch(/m/)
+  })
+
+  test('still fails if the machine cannot join at any time', () => {
+    const result = search('search-pass-late-joiner', [
+      { at: '19s', wipe: 'discovery' },
+      { at: '19s', reboot: 'discovery' },
+    ])
+
+    expect(hasFailed(result)).toBe(true)
+    expect(runScenario(result.run.scenario).verdict.kind).toBe('failed')
+  })
+
+  test('is not repeated after a violated `always` property', () => {
+    const result = search('search-fail-late-joiner', [
+      { at: '18s', crash: ['m1', 'm2'], duration: '20s' },
+      { at: '59s', isolate: 'm4', duration: '15s' },
+    ])
+
+    expect(result.run.failures.map(({ kind }) => kind)).toContain('property')
+    expect(result.gaps?.omissions).toEqual([])
+  })
+
+  test('may come during the bootstrap of a scenario that ends its discovery service', () => {
+    const results = listSeeds(20).map((seed) =>
+      createSubject(read('search-pass-late-joiner'), {}, seed).run(),
+    )
+
+    expect(results.filter(hasFailed)).toEqual([])
+    expect(results.flatMap(({ faults }) => faults.map(({ at }) => at))).toContainEqual(
+      expect.stringMatching(/^(\d+ms|\d(\.\d+)?s)$/),
+    )
+  })
+})
+
+describe('a member that is isolated for good', () => {
+  test.each(['m2', 'm3'])('does not waive the recovery of %s', (machine) => {
+    const kill = [{ at: '20s', kill: machine }]
+
+    expect(hasFailed(search('search-fail-waiver-hides-no-restart', kill))).toBe(true)
+    expect(hasFailed(search('search-pass-waiver-with-restart', kill))).toBe(false)
+  })
+
+  test.each([
+    'delay: { from: "*", to: "*", by: 1ms }',
+    'duplicate: { from: "*", to: "*", rate: 10% }',
+    'slow-disk: { machine: m2, by: 1ms }',
+    'firewall: { port: 22, action: drop }',
+    'dns: { state: silent }',
+  ])('nor does a lasting %s', (fault) => {
+    const text = read('search-fail-waiver-hides-no-restart')
+      .replace('isolate: m1', `${fault}, allow-failure: true`)
+      .replace('healthy: false', 'healthy: true')
+
+    expect(hasFailed(createSubject(text).run(0, [{ at: '20s', kill: 'm2' }]))).toBe(true)
+  })
+})
+
+test('a report does not see a majority in a member that has missed a removal', () => {
+  const run = runText(`etcd-version: "0.4"
+cluster: { size: 2, bootstrap: discovery }
+steps:
+  - { at: 15s, remove-member: m1, allow-failure: true }
+  - { at: 17s, stop: m1 }
+duration: 30s`)
+
+  expect(run.report().outcome).toMatch(/has had no quorum since/)
+})
