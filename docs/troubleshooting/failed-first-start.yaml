@@ -1,6 +1,8 @@
 title: A first start fails after it has created the log
 etcd-version: "3.5"
-# Not strict: the simulator warns that it knows only the default --auth-token.
+strict: true
+# etcdsim knows only the default --auth-token.
+allow-skipped: [--auth-token]
 cluster: { size: 1, flags: [--auth-token=bogus] }
 steps:
   - { at: 3s, reboot: { machine: m1, flags: [--auth-token=simple] } }

@@ -413,7 +413,7 @@ function flagsPage(): string {
   }
   return page(
     'Flags and feature gates of etcd',
-    'A setting that is **not simulated** could change what a client or peer sees. If a flag, a variable, a configuration file or user-data gives it another value than its default, `run`, `walk`, `validate` and the library name it in a warning. Settings that concern only logs or resources are ignored without one.',
+    'A setting that is **not simulated** could change what a client or peer sees. If a flag, a variable, a configuration file or user-data gives it another value than its default, the run fails until [`allow-skipped`](clusters.md#accept-what-is-skipped) accepts it, and `validate` warns. Settings that concern only logs or resources are ignored.',
     ...SUPPORT_HEADINGS.flatMap(([support, heading]) => [`## ${heading}`, settingTable(support)]),
     '## v3 discovery in a configuration file',
     'In the file of `--config-file`, the settings of v3 discovery belong under `discovery-config`. etcd ignores `discovery-token` and `discovery-endpoints` at the top level.',

@@ -392,7 +392,7 @@ const expectation = z.strictObject({
   by: durationSchema
     .optional()
     .describe(
-      'The assertions must hold at some moment up to this deadline.\n\nFor an assertion about state, such as `leader`, a state that is merely left over from before a fault does not count. The assertion must either be true at the deadline, or change from false to true after the last fault in the window has started.\n\nFor example, suppose that both followers crash at 10s. The leader keeps its role for a second or two, and then steps down. `{ by: 20s, leader: any }` fails, although there was a leader at 10.5s. It would pass if a leader were elected between 10s and 20s.',
+      'The assertions must hold at some moment up to this deadline.\n\nFor an assertion about state, such as `leader`, a state that is merely left over from before a fault does not count. The assertion must either be true at the deadline, or change from false to true after the last fault in the window has started.\n\nFor example, suppose that both followers crash at 10s. The leader keeps its role for a second or two, and then steps down. `{ by: 20s, leader: any }` fails, although there was a leader at 10.5s. It would pass if a majority elected a leader between 10s and 20s.\n\nWithout `since`, what the boot has done does not count either: an event before the first fault or change of members, or a state that became true before the first step and is false at the deadline. Add `since: 0s` if you mean those.',
     ),
   at: durationSchema.optional().describe('The assertions must hold at exactly this time.'),
   always: z
@@ -637,7 +637,7 @@ export const scenarioSchema = z.strictObject({
     .array(z.string().trim().min(1))
     .optional()
     .describe(
-      'What is not simulated and has been judged harmless: helper units, directives, container options, paths, top-level keys or flags of etcd. Each warning prints the item that ends it. An item that ends none is itself a warning.',
+      'What is not simulated and has been judged harmless: helper units, directives, container options, paths, top-level keys or flags of etcd. Anything else that is skipped fails the run, which prints the line that accepts it. An item that matches nothing is a warning.',
     ),
   strict: z.boolean().optional().describe('If true, a warning fails the run. Default: false.'),
   'expected-failure': z
