@@ -201,6 +201,7 @@ describe('discarding every empty WAL locks out a member that etcd would restart'
     expectLockedOut(
       {
         ...join,
+        'allow-skipped': ['--auth-token'],
         expect: [{ at: '16s', 'exit-code': 1, on: 'm4' }],
         steps: [
           moveLeader,

@@ -42,26 +42,37 @@ export function findReachableLeader(run: RunView): string | undefined {
   return machine !== undefined && reachesMajority(run, machine) ? machine : undefined
 }
 
+/** Lists the faults of a machine as a whole, and those on its way to some peers. */
+function listOnWayTo(
+  run: RunView,
+  machine: string,
+  peers: readonly string[],
+  list = listBetween,
+): readonly ActiveFault[] {
+  // A fault of a peer as a whole counts against that peer.
+  const onLinks = peers.flatMap((peer) =>
+    list(run, machine, peer).filter((fault) => !list(run, peer, peer).includes(fault)),
+  )
+  return [...list(run, machine, machine), ...onLinks]
+}
+
+const listOnAnyRoute: typeof listBetween = (run, from, to) =>
+  listObstacles(run, [
+    { from, to },
+    { from: to, to: from },
+  ])
+
+/** Returns the first fault that keeps a machine from a majority, from its leader or from its clients. */
 export function findSeparatingFault(run: RunView, machine: string): ActiveFault | undefined {
   const { members, voters } = run.world.membership.current
-  // A fault of a peer as a whole counts against that peer.
-  const findOnWayTo = (peers: readonly string[], list = listBetween) =>
-    [machine, ...peers].flatMap((peer) =>
-      list(run, machine, peer).filter(
-        (fault) => peer === machine || !list(run, peer, peer).includes(fault),
-      ),
-    )[0]
-  // A machine that has yet to join may know only one of the voters, and may need any name or port.
-  if (!members.includes(machine))
-    return findOnWayTo(voters, (_, from, to) =>
-      listObstacles(run, [
-        { from, to },
-        { from: to, to: from },
-      ]),
-    )
   const leader = findReachableLeader(run)
-  if (leader === undefined) return findOnWayTo(reachesMajority(run, machine) ? [] : voters)
-  // The majority works through its leader, which in turn needs its clients.
-  if (leader !== machine) return findOnWayTo([leader])
-  return listObstacles(run, listRoutes(run, 'operator', machine))[0]
+  const peers = leader !== undefined ? [leader] : reachesMajority(run, machine) ? [] : voters
+  // A machine that has yet to join may know only one of the voters, and may need any name or port.
+  const found = members.includes(machine)
+    ? [
+        ...listOnWayTo(run, machine, peers),
+        ...listObstacles(run, listRoutes(run, 'operator', machine)),
+      ]
+    : listOnWayTo(run, machine, voters, listOnAnyRoute)
+  return run.world.activeFaults.find((fault) => found.includes(fault))
 }

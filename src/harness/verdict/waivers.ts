@@ -29,6 +29,7 @@ import type { Simulation } from '../engine/simulation.ts'
 import { findReachableLeader, findSeparatingFault } from './cut-off.ts'
 import { toCause, type Waiver } from './exemption.ts'
 import { listVictims } from './known-bugs/explain.ts'
+import { isEtcd04 } from './known-bugs/rule.ts'
 import { AUDIT_US, type RecoveryCheck, runAudit } from './recovery.ts'
 
 /** For each state, the function that returns the step which has left a machine in it. */
@@ -228,7 +229,13 @@ export function waiveRecovery(run: Simulation, check: RecoveryCheck): readonly W
     recordsOf(run, 'discovery.registered', machine).length === 0
   const isIncomplete =
     current.clusterId === null && run.scenario.discovery && waivers.some(isUnregistered)
-  if (isIncomplete || isWaived(leader) || !canElect(run, working)) return waivers
+  // A leader that is cut off only from its clients still serves the other members, except that those of
+  // etcd 0.4 redirect their clients to it.
+  const lacksLeader = waivers.some(
+    ({ machine, state }) =>
+      machine === leader && (isEtcd04(run.scenario.etcdVersion) || state !== 'cut-off'),
+  )
+  if (isIncomplete || lacksLeader || !canElect(run, working)) return waivers
   return auditOthers(run, check, isWaived) ? waivers : []
 }
 

@@ -136,16 +136,20 @@ duration: 60s`
       ),
     ))
 
+  test('nor does a spare that has failed to join the new cluster, and is off', () =>
+    expectPass(
+      replace(
+        `${crashAt('10s')}\n  - { at: 12s, boot: m7 }
+  - { at: 40s, reboot: { machine: m7, flags: [--discovery-token=fresh] } }
+  - { at: 55s, crash: m7 }`,
+        'healthy: true',
+      ),
+    ))
+
   test.each([
     ['one of its machines still runs', '- { at: 20s, crash: [m1, m2] }'],
     ['a new member is off', `${crashAt('20s')}\n  - { at: 50s, crash: m6 }`],
     ['a machine keeps trying the stale token', `${crashAt('10s')}\n  - { at: 12s, boot: m7 }`],
-    [
-      'a machine has failed to join the new cluster, and is off',
-      `${crashAt('10s')}\n  - { at: 12s, boot: m7 }
-  - { at: 40s, reboot: { machine: m7, flags: [--discovery-token=fresh] } }
-  - { at: 55s, crash: m7 }`,
-    ],
   ])('it is unhealthy if %s', (_, steps) => expectPass(replace(steps, 'healthy: false')))
 })
 

@@ -257,7 +257,7 @@ test.each([
   [false, coreos('', 'etcd', `ExecStart=\\n${BINARY}`)],
 ])('a run and `validate` agree that a conflict is %s in %j', (hasConflict, text) => {
   const expected = [{ at: '5s', on: 'm1', journal: 'conflicting environment' }]
-  const { failures } = runScenario(
+  const { expectations } = runScenario(
     scenario({
       machines: toMachines(text),
       expect: expected,
@@ -267,5 +267,5 @@ test.each([
   )
   const isFound = lintDocument('a', text).some(({ message }) => message.includes('exits, because'))
 
-  expect([failures.length === 0, isFound]).toEqual([hasConflict, hasConflict])
+  expect([expectations[0]?.holds, isFound]).toEqual([hasConflict, hasConflict])
 })

@@ -94,6 +94,7 @@ describe('a member that is isolated for good', () => {
     'slow-disk: { machine: m2, by: 1ms }',
     'firewall: { port: 22, action: drop }',
     'dns: { state: silent }',
+    'firewall: { to: leader, port: 2379, action: drop }',
   ])('nor does a lasting %s', (fault) => {
     const text = read('search-fail-waiver-hides-no-restart')
       .replace('isolate: m1', `${fault}, allow-failure: true`)
