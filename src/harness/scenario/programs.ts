@@ -18,7 +18,7 @@ export interface StartablePrograms {
 /** Programs that steps run. They are available on every machine. */
 const STEP_PROGRAMS = ['curl', 'etcd', 'etcdctl', 'etcdutl', 'relay']
 /**
- * Programs run by the CoreOS and Flatcar units in `systemd/shipped-units.ts` that are worth
+ * Programs run by the CoreOS and Flatcar units in `image/stock-units.ts` that are worth
  * asserting on.
  */
 const UNIT_PROGRAMS = ['coreos-cloudinit', 'coreos-metadata', 'fleetd', 'locksmithd']

@@ -1,5 +1,7 @@
 import { cleanPath } from '../../base/go/path.ts'
 import { goQuote } from '../../base/go/quote.ts'
+import { CONTAINER_LINUX, isReadOnly } from '../image/image.ts'
+import { parentOf } from '../image/paths.ts'
 import type { CloudConfig, FileConfig } from './cloud-config.ts'
 import { stringField } from './decode.ts'
 import { optionsToEnvironment } from './drop-in.ts'
@@ -20,6 +22,8 @@ export interface ApplyPlan extends UnitPlan {
   readonly log: readonly string[]
   readonly files: readonly ProvisionedFile[]
   readonly createdUsers: readonly string[]
+  /** The files that only root can read. */
+  readonly rootOnly: readonly string[]
   /** The error of the step that failed, if any. Later steps are skipped. */
   readonly failure?: string
 }
@@ -44,23 +48,30 @@ export function planApply(
   const output: ApplyOutput = { log: [], files: [], existingFiles }
   const { log, files } = output
   const createdUsers = planHostnameAndUsers(config, output)
+  const rootOnly: string[] = []
   const stop = (failure: string): ApplyPlan => {
-    return { ...NO_UNITS, log, files, createdUsers, failure }
+    return { ...NO_UNITS, log, files, createdUsers, rootOnly, failure }
   }
   // Upstream generates these files before it writes any file.
   const generated = generatedFiles(config, output)
   if (typeof generated === 'string') return stop(generated)
-  for (const { path: written, content, permissions } of [...config.writeFiles, ...generated]) {
+  for (const { path: written, content, permissions, owner } of [
+    ...config.writeFiles,
+    ...generated,
+  ]) {
     const path = cleanPath(`/${written}`)
     const mode = parseMode(permissions)
-    writeFile(output, { path, content, mode })
+    const isRefused = isReadOnly(CONTAINER_LINUX, path)
+    writeFile(output, { path, content, mode: isRefused ? undefined : mode })
+    if (isRefused) return stop(`open ${parentOf(path)}/cloudinit-temp: read-only file system`)
     if (mode === undefined) {
       return stop(`Unable to parse file permissions "${permissions}" as integer`)
     }
+    if ((mode & 0o4) === 0 && /^((root|0)(:(root|0))?)?$/.test(owner)) rootOnly.push(path)
     log.push(`Wrote file ${path} to filesystem`)
   }
   planEnvironment(addresses, output)
-  return { ...planUnits(config, output), log, files, createdUsers }
+  return { ...planUnits(config, output), log, files, createdUsers, rootOnly }
 }
 
 const NO_UNITS = { unmasked: [], enabled: [], commands: [], actions: [] }

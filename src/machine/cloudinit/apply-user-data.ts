@@ -34,7 +34,8 @@ export interface ProvisionInput {
 export type ValidatorVersion = 'none' | 'last'
 
 /** The result of applying user-data. The caller writes the files and runs the unit commands. */
-export interface ProvisionResult extends Pick<ApplyPlan, 'unmasked' | 'enabled' | 'createdUsers'> {
+export interface ProvisionResult
+  extends Pick<ApplyPlan, 'unmasked' | 'enabled' | 'createdUsers' | 'rootOnly'> {
   readonly outcome: ProvisionOutcome
   /** The output of coreos-cloudinit up to the first unit command. */
   readonly journal: readonly OutputLine[]
@@ -136,13 +137,14 @@ export function applyUserData(input: ProvisionInput): ProvisionResult {
     hostname: parsedData.config.hostname || null,
     files: plan.files,
     createdUsers: plan.createdUsers,
+    rootOnly: plan.rootOnly,
     unmasked: plan.unmasked,
     enabled: plan.enabled,
     ...resolveCommands(plan),
   }
 }
 
-const NO_UNITS = { createdUsers: [], unmasked: [], enabled: [], commands: [] }
+const NO_UNITS = { createdUsers: [], rootOnly: [], unmasked: [], enabled: [], commands: [] }
 
 export const formatAvailabilityCheck = (type: string): string =>
   `Checking availability of ${goQuote(type)}`

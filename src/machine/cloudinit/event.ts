@@ -36,6 +36,12 @@ export interface ConfigFilesWritten {
   /** The sources of the Ignition configs that the user-data refers to. */
   readonly configs: readonly string[]
   readonly skippedKeys: readonly SkippedKey[]
+  /** The paths that only one of the images can take, if the config does not show its image. */
+  readonly disputed: readonly string[]
+  /** The written paths that only root can read. */
+  readonly rootOnly: readonly string[]
+  /** The written directories that another user than root can write. */
+  readonly givenAway: readonly string[]
 }
 
 /** A key of a Butane or Ignition config that our schema lacks, but that the config's newer version may define. */

@@ -151,6 +151,9 @@ function apply(run: CloudinitRun, fetched: FetchedStage, systemd: Supervisor): C
     omitted: [],
     configs: [],
     skippedKeys: [],
+    disputed: [],
+    rootOnly: provisioned.rootOnly,
+    givenAway: [],
   })
   if (provisioned.rejection === undefined) {
     const units = provisioned.commands.map((command) => command.unit)

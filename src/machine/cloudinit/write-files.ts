@@ -24,7 +24,7 @@ export const DEFAULT_MODE = 0o644
  * Records a file write and logs it before and after.
  *
  * @param path - A clean, absolute path.
- * @param mode - Undefined if the permissions are invalid, in which case nothing is written.
+ * @param mode - Undefined if the write fails.
  *
  * Source: coreos-cloudinit 1.14, system/file.go, WriteFile.
  */

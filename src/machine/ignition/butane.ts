@@ -84,6 +84,7 @@ export interface ButaneTranslation {
         readonly config: TypedStruct
         /** The Ignition spec version, e.g. "3.3.0". */
         readonly version: string
+        readonly variant: ButaneTranslator['variant']
         readonly skippedKeys: readonly SkippedKey[]
       }
     | { readonly kind: 'failed'; readonly problem: string }
@@ -155,12 +156,13 @@ function translateWith(
     entries.push(...found)
     if (entries.some(({ kind }) => kind === 'error')) return failed(problem, document, entries)
   }
-  const { generation, ignition } = translator
+  const { generation, ignition, variant } = translator
   const result = {
     kind: 'translated',
     schema: schemaForGeneration(BUTANE_SCHEMA, generation),
     config,
     version: ignition,
+    variant,
     skippedKeys,
   } as const
   return { document, entries, result }

@@ -1,6 +1,6 @@
 import { gzipSync } from 'fflate'
 import { decodeBase64 } from '../../base/go/decode-content.ts'
-import { gunzip } from '../../base/go/gunzip.ts'
+import { type GunzipResult, gunzip } from '../../base/go/gunzip.ts'
 import { decodeUtf8Lossless } from '../../base/text/utf8.ts'
 
 export interface DataUrl {
@@ -46,18 +46,20 @@ function toBase64(bytes: Uint8Array): string {
  * @param compression - Ignition's `compression` field: "gzip" or empty.
  */
 export function decodeDataUrl(url: string, compression: string): string | undefined {
+  const data = readDataUrl(url, compression)
+  return data?.kind === 'decompressed' ? decodeUtf8Lossless(data.bytes) : undefined
+}
+
+/** Like `decodeDataUrl`, but returns the bytes, or the error of gzip. */
+export function readDataUrl(url: string, compression: string): GunzipResult | undefined {
   const match = /^data:[^,]*?(;base64)?,(.*)$/s.exec(url)
   if (match === null) return undefined
   const [, isBase64, data = ''] = match
   try {
     const characters = isBase64 === undefined ? percentDecode(data) : atob(data)
-    if (compression === 'gzip') {
-      const decompressed = gunzip(characters)
-      return decompressed.kind === 'decompressed'
-        ? decodeUtf8Lossless(decompressed.bytes)
-        : undefined
-    }
-    return decodeUtf8Lossless(Uint8Array.from(characters, (character) => character.charCodeAt(0)))
+    if (compression === 'gzip') return gunzip(characters)
+    const bytes = Uint8Array.from(characters, (character) => character.charCodeAt(0))
+    return { kind: 'decompressed', bytes }
   } catch {
     return undefined
   }

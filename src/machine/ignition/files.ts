@@ -6,7 +6,8 @@ import {
   structListField,
   type TypedStruct,
 } from '../cloudinit/decode.ts'
-import { SHIPPED_UNITS } from '../systemd/shipped-units.ts'
+import { imageOf } from '../image/image.ts'
+import { findVolatileParent } from '../image/paths.ts'
 import { decodeDataUrl } from './data-url.ts'
 
 export interface IgnitionFile {
@@ -50,15 +51,18 @@ export function standInFiles(
   config: TypedStruct,
   known: ReadonlyMap<string, string>,
 ): readonly IgnitionFile[] {
-  return storagePaths(config, ['files']).flatMap((path) => {
-    if (known.has(path)) return []
+  const linkedUnits = storagePaths(config, ['links']).filter((path) =>
+    /\/systemd\/system\/[^/]+$/.test(path),
+  )
+  return [...storagePaths(config, ['files']), ...linkedUnits].flatMap((path) => {
+    if (known.has(path) || findVolatileParent(path) !== undefined) return []
     if (!path.includes('/systemd/system/')) return { path, content: '' }
-    const isShipped = SHIPPED_UNITS.has(path.replace('/etc/', '/usr/lib/'))
+    const isShipped = imageOf(known).units.has(path.replace('/etc/', '/usr/lib/'))
     return path.endsWith('.service') && !isShipped ? { path, content: IDLE_SERVICE } : []
   })
 }
 
-const IDLE_SERVICE = '[Service]\nExecStart=/usr/bin/true\nRemainAfterExit=yes\n'
+export const IDLE_SERVICE = '[Service]\nExecStart=/usr/bin/true\nRemainAfterExit=yes\n'
 
 /** Returns what `ignitionFiles` leaves out of `files`. See `ConfigFilesWritten`. */
 export function listOmissions(config: TypedStruct, files: ReadonlyMap<string, string>) {

@@ -16,17 +16,32 @@ import type { TypedStruct } from '../cloudinit/decode.ts'
 import type { ConfigFilesWritten, ProvisioningEvent, SkippedKey } from '../cloudinit/event.ts'
 import { looksLikeIgnition } from '../cloudinit/user-data.ts'
 import type { UserDataSource } from '../cloudinit/user-data-source.ts'
+import { updateHostState } from '../image/host-state.ts'
+import { imageOf } from '../image/image.ts'
+import { findVolatileParent } from '../image/paths.ts'
 import type { AgentStep, Supervisor } from '../systemd/state.ts'
-import { enableUnit } from '../systemd/unit.ts'
+import { enableUnit, listMissingUnits } from '../systemd/unit.ts'
 import { translateButane } from './butane.ts'
 import { type ButaneEntry, formatReportEntry, locateEntry } from './butane-report.ts'
 import {
+  IDLE_SERVICE,
   type IgnitionFile,
-  ignitionFiles,
   listOmissions,
   standInFiles,
   storagePaths,
+  UNIT_DIRECTORY,
 } from './files.ts'
+import {
+  chooseImage,
+  findWriteErrors,
+  IMAGES_BY_VARIANT,
+  type ImageChoice,
+  listBootFiles,
+  listMountPoints,
+  listNodes,
+  listPermissions,
+  mayHaveOtherUnits,
+} from './image.ts'
 import { formatIgnitionReport, parseIgnition } from './read.ts'
 
 /** Ignition's syslog identifier. */
@@ -70,18 +85,39 @@ export function runIgnition(
     emit(system, { kind: 'config.rejected', line, message: report[0] ?? '' })
     return stopBoot(system, 'config is not valid')
   }
-  const written = ignitionFiles(loaded.config)
+  const { config, image, disputed, skippedKeys } = loaded
+  const [error] = findWriteErrors(config, image)
+  if (error !== undefined) {
+    const message = `error creating /sysroot${error.path}: ${error.problem}`
+    const line = text.split('\n').findIndex((entry) => entry.includes(error.path)) + 1
+    emit(system, { kind: 'config.rejected', line, message })
+    return stopBoot(system, `failed to create files: failed to create files: ${message}`, 'files')
+  }
+  const written = listBootFiles(config, image)
   const files = new Map(written.map(({ path, content }) => [path, content]))
+  const { omitted, configs } = listOmissions(config, files)
+  // A system extension, a Quadlet or a referenced config may have a unit that the image lacks.
+  const assumed = (
+    mayHaveOtherUnits(config, files) ? listMissingUnits(files, systemd.specifiers) : []
+  ).map(({ name }) => ({ path: `${UNIT_DIRECTORY}/${name}`, content: IDLE_SERVICE }))
   system.emitTransient<ConfigFilesWritten>({
     kind: 'config.files-written',
-    paths: storagePaths(loaded.config),
+    paths: storagePaths(config),
     userData: text,
     files,
     started: presetUnits(files),
-    ...listOmissions(loaded.config, files),
-    skippedKeys: loaded.skippedKeys,
+    omitted: [...omitted, ...assumed.map(({ path }) => path)],
+    configs,
+    skippedKeys,
+    disputed,
+    ...listPermissions(config),
   })
-  return writeFiles([...standInFiles(loaded.config, files), ...written], systemd)
+  const made = listNodes(config, 'directories', 'links').map(({ path }) => path)
+  const directories = [...made, ...listMountPoints(config)].filter(
+    (path) => !findVolatileParent(path),
+  )
+  updateHostState(system.disk, (state) => ({ ...state, directories }))
+  return writeFiles([...standInFiles(config, files), ...assumed, ...written], systemd)
 }
 
 const emit = (system: InitSystem, event: ProvisioningEvent): void => system.emit(event)
@@ -120,10 +156,10 @@ const STATUS_TEXTS: ReadonlyMap<number, string> = new Map([
  */
 function writeFiles(written: readonly IgnitionFile[], systemd: Supervisor): AgentStep {
   const { system, files, specifiers } = systemd
-  for (const { path, content } of written) {
+  for (const { path, content } of written) files.set(path, content)
+  const own = written.filter(({ path }) => path !== imageOf(files).releaseFile)
+  for (const { path } of own)
     system.logAs(IGNITION, `files: op: [finished] writing file "/sysroot${path}"`)
-    files.set(path, content)
-  }
   const units = presetUnits(files)
   for (const unit of units) enableUnit(unit, '/etc', files, specifiers)
   system.disk.replace('files', { entries: [...files] })
@@ -131,7 +167,7 @@ function writeFiles(written: readonly IgnitionFile[], systemd: Supervisor): Agen
   system.logAs(IGNITION, 'Ignition finished successfully')
   emit(system, {
     kind: 'config.applied',
-    format: written.length === 0 ? 'none' : 'ignition',
+    format: own.length === 0 ? 'none' : 'ignition',
     units,
   })
   return { kind: 'ended', code: 0 }
@@ -144,21 +180,21 @@ export function presetUnits(files: ReadonlyMap<string, string>): readonly string
   return lines.map(([, name = '', suffix = '', instance = '']) => name + instance + suffix).sort()
 }
 
-function stopBoot(system: InitSystem, reason: string): AgentStep {
+function stopBoot(system: InitSystem, reason: string, stage = 'fetch'): AgentStep {
   system.logAs(IGNITION, `Ignition failed: ${reason}`)
-  system.logAs('systemd', 'Failed to start Ignition (fetch).')
+  system.logAs('systemd', `Failed to start Ignition (${stage}).`)
   system.logAs('systemd', 'Reached target Emergency Mode.')
   return { kind: 'ended', code: 1 }
 }
 
 /** The result of loading user-data on a machine provisioned by Ignition. */
 type IgnitionConfig =
-  | {
+  | (ImageChoice & {
       readonly kind: 'accepted'
       readonly config: TypedStruct
       readonly hasWarnings: boolean
       readonly skippedKeys: readonly SkippedKey[]
-    }
+    })
   | {
       readonly kind: 'rejected'
       /** The error lines from Ignition or Butane. Never empty. */
@@ -176,15 +212,16 @@ export function loadIgnitionConfig(text: string): IgnitionConfig {
 function accept(
   { config, skippedKeys }: { config: TypedStruct; skippedKeys: readonly SkippedKey[] },
   warnings: readonly ButaneEntry[],
+  choice: ImageChoice,
 ): IgnitionConfig {
   const hasWarnings = warnings.length + skippedKeys.length > 0
-  return { kind: 'accepted', config, skippedKeys, hasWarnings }
+  return { kind: 'accepted', config, skippedKeys, hasWarnings, ...choice }
 }
 
 function loadJsonConfig(text: string): IgnitionConfig {
   const parsed = parseIgnition(text)
   const hasErrors = parsed.kind === 'failed' || parsed.entries.some(({ kind }) => kind === 'error')
-  if (!hasErrors) return accept(parsed, parsed.entries)
+  if (!hasErrors) return accept(parsed, parsed.entries, chooseImage(parsed.config, parsed.version))
   const report = formatIgnitionReport(text, parsed).filter((line) => line.startsWith('error'))
   return { kind: 'rejected', report, line: parseLineNumber(report[0] ?? '') }
 }
@@ -194,7 +231,8 @@ function loadJsonConfig(text: string): IgnitionConfig {
  */
 const loadButaneConfig = memoizeLast((text: string): IgnitionConfig => {
   const { document, entries, result } = translateButane(text)
-  if (result.kind === 'translated') return accept(result, entries)
+  if (result.kind === 'translated')
+    return accept(result, entries, { image: IMAGES_BY_VARIANT[result.variant], disputed: [] })
   const errors = entries.filter(({ kind }) => kind === 'error')
   const report =
     document === undefined ? [] : errors.map((entry) => formatReportEntry(document, entry))

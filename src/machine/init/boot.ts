@@ -3,8 +3,9 @@
 // `INIT` runs from power-on to power-off and drives systemd (../systemd). coreos-cloudinit,
 // Ignition and the metadata agent (metadata.ts) modify the machine's files and units, so they run
 // inside init as "agents". Every other unit command becomes a simulated process (programs.ts):
-// etcd (etcd-command.ts), possibly in a container (container.ts), or a stub. skipped.ts reports
-// what that leaves out.
+// etcd (etcd-command.ts), possibly in a container (container.ts), or a stub. host-commands.ts decides
+// whether a container starts, and skipped.ts reports what is left out. ../image has what the
+// operating system brings.
 //
 // disk.ts models the machine's disk, including the loss of unsynced writes in a crash. event.ts
 // defines the machine and process events.
@@ -16,7 +17,9 @@ import { listFetchLimits } from '../cloudinit/fetch-run.ts'
 import { type CloudinitRun, createCloudinitRun, stepCloudinit } from '../cloudinit/run.ts'
 import { listSourceLimits, type UserDataSource } from '../cloudinit/user-data-source.ts'
 import { runIgnition } from '../ignition/run.ts'
-import { kernelCommandLine, METADATA_UNIT } from '../systemd/afterburn.ts'
+import { imageOf } from '../image/image.ts'
+import { legacyDropIns } from '../image/stock-units.ts'
+import { kernelCommandLine } from '../systemd/afterburn.ts'
 import type { Command } from '../systemd/commands.ts'
 import {
   handleExit,
@@ -26,10 +29,12 @@ import {
   requestJob,
 } from '../systemd/jobs.ts'
 import { untilStartLimit } from '../systemd/service.ts'
-import { legacyDropIns } from '../systemd/shipped-units.ts'
 import { type AgentStep, findUnit, type Supervisor, type Systemd } from '../systemd/state.ts'
 import type { UnitDefinition } from '../systemd/unit.ts'
+import { isDetached } from './container.ts'
+import { toEtcdCommand } from './etcd-command.ts'
 import { type EtcdService, installEtcdService } from './etcd-service.ts'
+import { cleanUp, resetHost } from './host-commands.ts'
 import { type MetadataRun, metadataRetriesLeft, stepMetadataAgent } from './metadata.ts'
 import { startProgram } from './programs.ts'
 
@@ -91,6 +96,7 @@ export const INIT_PROGRAM: Program<InitState, InitOptions, InitSystem> = {
     if (options.hasOldFleet) {
       for (const [path, text] of legacyDropIns(system.wallClock())) files.set(path, text)
     }
+    resetHost(system.disk)
     const state: InitState = { options, files, units: [], agents: [], isShuttingDown: false }
     const systemd = createSupervisor(state, system)
     if (options.setUpBy === 'ignition' && stored === undefined) {
@@ -125,7 +131,16 @@ function createSupervisor(state: InitState, system: InitSystem): Supervisor {
     system,
     specifiers: { machineId, bootId, hostname: system.machine, kernel: KERNELS[setUpBy] },
     kernelCommandLine: kernelCommandLine(sources[0]?.type ?? ''),
-    launch: (unit, command) => launch(state, unit, command, system),
+    launch: (unit, command, isPreCommand) =>
+      (isPreCommand ? undefined : startAgent(state, unit, command)) ??
+      startProgram(
+        command,
+        { unit, files, hasAllFiles: options.etcd === undefined, isPreCommand },
+        system,
+      ),
+    staysInForeground: (unit, command) =>
+      !isDetached(command) && toEtcdCommand(command, unit, files) !== undefined,
+    cleanUp: (unit, stage) => cleanUp(stage, { unit, files, disk: system.disk }),
   }
 }
 
@@ -141,22 +156,18 @@ function startUnits({ setUpBy, sources }: InitOptions, systemd: Supervisor): voi
   for (const unit of units) requestJob(systemd, 'start', unit)
 }
 
-/**
- * Starts a unit's command: coreos-cloudinit and the metadata agent as agents, anything else as a
- * simulated process.
- */
-function launch(
+/** Starts coreos-cloudinit or the metadata agent. Returns undefined for the unit of any other program. */
+function startAgent(
   { agents, files, options }: InitState,
   unit: UnitDefinition,
   command: Command,
-  system: InitSystem,
-): ProcessId {
-  const { sources, etcd } = options
+): ProcessId | undefined {
+  const { sources } = options
   const { name } = unit
   const existing = agents.findIndex(({ run }) => run.kind !== 'ignition' && run.unit === name)
   const position = existing === -1 ? agents.length : existing
   const unitSources = sources.filter((source) => source.unit === name)
-  if (name === METADATA_UNIT) {
+  if (name === imageOf(files).metadata.unit) {
     const run = { kind: 'metadata', unit: name, program: command.program, attempt: 1 } as const
     agents[position] = { run, waitingFor: null }
   } else if (unitSources.length > 0) {
@@ -164,7 +175,7 @@ function launch(
       run: createCloudinitRun(name, position, unitSources, files),
       waitingFor: null,
     }
-  } else return startProgram(command, { unit, files, hasAllFiles: etcd === undefined }, system)
+  } else return undefined
   return -1 - position
 }
 
@@ -208,8 +219,11 @@ function stepAgent(run: Agent['run'], { sources }: InitOptions, systemd: Supervi
 
 function handleInput(state: InitState, input: ProgramInput, systemd: Supervisor): void {
   const { system, units } = systemd
-  if (input.kind === 'ready') handleReady(systemd, input.process)
-  else if (input.kind === 'exited') {
+  if (input.kind === 'ready') {
+    // Docker's daemon starts the container, which so gets no socket to notify systemd on.
+    const unit = units.find(({ process }) => process === input.process)
+    if (unit?.definition.commands[0]?.program !== 'docker') handleReady(systemd, input.process)
+  } else if (input.kind === 'exited') {
     const { process, code, signal } = input
     handleExit(systemd, process, { code, signal })
   } else if (input.kind === 'restart-requested' && !state.isShuttingDown) {

@@ -2,7 +2,8 @@
 // Source: docs.docker.com, reference/cli/docker/container/run and engine/storage.
 
 import { cleanPath } from '../../base/go/path.ts'
-import { isWithin } from './paths.ts'
+import { isWithin } from '../image/paths.ts'
+import type { Command } from '../systemd/commands.ts'
 
 export type Option = readonly [name: string, value: string]
 
@@ -47,6 +48,24 @@ export function parseOptions(args: readonly string[]): {
 
 export const valuesOf = (options: readonly Option[], ...names: string[]): readonly string[] =>
   options.flatMap(([name, value]) => (names.includes(name) ? value : []))
+
+/** Returns true if a switch is given, and not as `--rm=false`. */
+export const isOn = (options: readonly Option[], ...names: string[]): boolean =>
+  !/^(false|0)$/.test(valuesOf(options, ...names).at(-1) ?? 'false')
+
+/** A command of Docker or Podman. */
+export interface RuntimeCall {
+  readonly runtime: string
+  /** Such as "run", also for `docker container run`. */
+  readonly verb: string
+  readonly args: readonly string[]
+}
+
+export function toRuntimeCall({ program, args }: Command): RuntimeCall | undefined {
+  if (program !== 'docker' && program !== 'podman') return undefined
+  const [verb = '', ...rest] = args[0] === 'container' ? args.slice(1) : args
+  return { runtime: program, verb, args: rest }
+}
 
 /** Reads `key=value,key=value`. A key without a value is "true". */
 const parseFields = (text: string): ReadonlyMap<string, string> =>
@@ -94,6 +113,8 @@ export interface Volume {
   readonly source: string | undefined
   /** True if what the container writes there outlives it. */
   readonly isPersistent: boolean
+  /** True for `-v`, whose missing source Docker creates. */
+  readonly createsSource?: boolean
 }
 
 export function listVolumes(options: readonly Option[]): readonly Volume[] {
@@ -104,7 +125,7 @@ export function listVolumes(options: readonly Option[]): readonly Volume[] {
     const isWritable = !flags.split(',').some((flag) => ['ro', 'readonly', 'O'].includes(flag))
     return isAnonymous
       ? { inside: first, source: undefined, isPersistent: false }
-      : { inside: second, source: first, isPersistent: isWritable }
+      : { inside: second, source: first, isPersistent: isWritable, createsSource: true }
   })
   const long = valuesOf(options, '--mount').map((value) => {
     const fields = parseFields(value)

@@ -9,9 +9,17 @@ import {
   isNewer,
 } from '../../base/version.ts'
 import type { StartOptions } from '../../sim/host/program.ts'
+import { imageOf } from '../image/image.ts'
 import type { Command } from '../systemd/commands.ts'
 import type { UnitDefinition } from '../systemd/unit.ts'
-import { ETCD_IMAGE, isDetached, unwrapEtcdContainer } from './container.ts'
+import {
+  ETCD_IMAGE,
+  isDetached,
+  listSettingFiles,
+  type SettingFile,
+  unwrapEtcdContainer,
+} from './container.ts'
+import { listVolumes } from './container-options.ts'
 
 /** The settings that etcd receives from a command. */
 export interface EtcdCommand extends StartOptions {
@@ -22,6 +30,8 @@ export interface EtcdCommand extends StartOptions {
   readonly imageTag?: string | undefined
   /** The program of a container that receives the arguments, if it is not etcd itself. */
   readonly launcher?: string | undefined
+  /** The files that etcd reads, if it runs in a container. */
+  readonly settingFiles?: readonly SettingFile[]
 }
 
 /**
@@ -41,7 +51,24 @@ export function toEtcdCommand(
   const { program: executable, args, environment } = container?.command ?? command
   if (!isEtcdExecutable(executable)) return undefined
   const env = new Map(environment)
-  const etcd = { executable, args, env, files: new Map(files), launcher: container?.launcher }
+  const settingFiles =
+    executable === 'etcd-wrapper'
+      ? listWrapperFiles(command, files)
+      : (container?.settingFiles ?? [])
+  const visible = new Map(files)
+  for (const { path, hostPath = '' } of settingFiles) {
+    const content = files.get(hostPath)
+    if (content === undefined) visible.delete(path)
+    else visible.set(path, content)
+  }
+  const etcd = {
+    executable,
+    args,
+    env,
+    files: visible,
+    settingFiles,
+    launcher: container?.launcher,
+  }
   const imageTag = executable === 'etcd-wrapper' ? readWrapperTag(env) : container?.imageTag
   if (executable === 'etcd-wrapper') {
     // The wrapper unsets ETCD_NAME if a name flag is given, because etcd rejects having both, and
@@ -58,6 +85,22 @@ export function toEtcdCommand(
     for (const arg of args) env.delete(variableOf(flagOfArgument(arg)))
   }
   return { ...etcd, imageTag: executable === 'etcd2' ? undefined : imageTag, etcdVersion }
+}
+
+/** Source: etcd-wrapper of Flatcar, and of Container Linux, where variables can add volumes for rkt. */
+function listWrapperFiles(
+  command: Command,
+  files: ReadonlyMap<string, string>,
+): readonly SettingFile[] {
+  const get = (name: string) => command.environment.get(name)
+  if (imageOf(files).wrapperRuntime === 'rkt' && (get('RKT_RUN_ARGS') || get('RKT_OPTS'))) return []
+  const mounts = [
+    '/run:/run',
+    '/usr/share/ca-certificates:/usr/share/ca-certificates',
+    `${get('ETCD_DATA_DIR') ?? '/var/lib/etcd'}:/var/lib/etcd`,
+    `${get('ETCD_SSL_DIR') ?? '/etc/ssl/certs'}:/etc/ssl/certs`,
+  ]
+  return listSettingFiles(command, listVolumes(mounts.map((mount) => ['-v', mount])), files)
 }
 
 /** ETCD_IMAGE names the whole image, and so overrides the tag. Source: Flatcar, etcd-wrapper. */

@@ -1,21 +1,21 @@
 // Decides whether a unit that etcd does not depend on could affect it all the same.
 
 import { readSetting } from '../../base/text/flag-variable.ts'
-import { METADATA_FILES } from '../systemd/afterburn.ts'
+import { imageOf } from '../image/image.ts'
+import { canMean, listPaths, matchesGlob, overlaps } from '../image/paths.ts'
 import type { Command } from '../systemd/commands.ts'
 import { resolveSpecifiers } from '../systemd/specifiers.ts'
 import type { UnitDefinition } from '../systemd/unit.ts'
 import { readEffectiveSetting, unwrapEtcdContainer } from './container.ts'
 import { listVolumes, parseOptions, toHostPath, valuesOf } from './container-options.ts'
 import { toEtcdCommand } from './etcd-command.ts'
-import { canMean, listPaths, overlaps } from './paths.ts'
 import { listMainCommands, listUnitEtcds, SPECIFIERS, withOptionalFiles } from './setup.ts'
 
 type Files = ReadonlyMap<string, string>
 type Units = readonly UnitDefinition[]
 
-export const isStockFile = (path: string): boolean =>
-  ['/etc/environment', ...METADATA_FILES].includes(path)
+export const isStockFile = (path: string, files: Files): boolean =>
+  ['/etc/environment', ...imageOf(files).metadata.files].includes(path)
 
 /** Returns the data directories that the units set for etcd, as paths of the host. */
 export const listDataDirs = (units: Units, files: Files): readonly string[] =>
@@ -57,7 +57,7 @@ const KILLS_ETCD = /kill\w* (-\S+ )*etcd2?(?![\w./-])/
 /** Matches a call of a program that changes etcd's data or members, or the firewall. */
 export const ACTS_ON_CLUSTER = /(?<![\w.-])(etcdctl|ip6?tables(-\w+)*|nft)(?![\w./-])/
 
-/** Matches the stock units that load firewall rules. They have no simulated files. */
+/** Matches the stock units that load firewall rules. Their files are stubs. */
 export const FIREWALL_UNIT = /^(ip6?tables|nftables)(-restore)?\.service$/
 
 /** Returns the paths of the host that a command names. Another container sees only its volumes. */
@@ -89,7 +89,7 @@ export function matchInterference(etcdUnits: Units, files: Files): (command: Com
     ...(options.match(/(?<=env-file[= ])\S+/g) ?? []),
   ]
     .map((path) => path.replace(/^-/, ''))
-    .filter((path) => !isStockFile(path))
+    .filter((path) => !isStockFile(path, files))
   const unitFiles = etcdUnits.flatMap(({ name }) => [name, `${name}.d`])
   const unitNames = etcdUnits.flatMap(({ name }) => [name, name.replace('.service', '')])
   const containers = options.match(/(?<=--name[= ])\S+/g) ?? []
@@ -97,7 +97,7 @@ export function matchInterference(etcdUnits: Units, files: Files): (command: Com
   const volumes = dataDirs.flatMap((directory) => directory.split('/')[0] || [])
   const isOwn = (path: string) =>
     dataDirs.some((directory) => overlaps(path, directory)) ||
-    ownFiles.some((file) => canMean(path, file)) ||
+    ownFiles.some((file) => canMean(path, file) || matchesGlob(file, path)) ||
     path.split('/').some((name) => unitFiles.includes(name))
   return (command) => {
     const text = withScripts(command, files)

@@ -1,6 +1,7 @@
 import { type Micros, seconds } from '../../base/time.ts'
 import type { UserDataSource } from '../cloudinit/user-data-source.ts'
-import { METADATA_FILES, metadataFile } from '../systemd/afterburn.ts'
+import { imageOf } from '../image/image.ts'
+import { metadataFile } from '../systemd/afterburn.ts'
 import type { AgentStep, Supervisor } from '../systemd/state.ts'
 
 /**
@@ -41,16 +42,22 @@ export function stepMetadataAgent(
     return { kind: 'ended', code: 1 }
   }
   const hasMetadata = outcome === 'found' && source !== undefined
-  const content = metadataFile(program, source?.type ?? '', {
-    privateIpv4: hasMetadata ? source.privateIpv4 : null,
-    publicIpv4: hasMetadata ? source.publicIpv4 : null,
-    hostname: system.machine,
-  })
+  const { metadata } = imageOf(files)
+  const content = metadataFile(
+    program,
+    source?.type ?? '',
+    {
+      privateIpv4: hasMetadata ? source.privateIpv4 : null,
+      publicIpv4: hasMetadata ? source.publicIpv4 : null,
+      hostname: system.machine,
+    },
+    metadata.prefix,
+  )
   if (content === undefined) {
     system.logAs(program, 'unknown provider')
     return { kind: 'ended', code: 1 }
   }
-  for (const path of METADATA_FILES) files.set(path, content)
+  for (const path of metadata.files) files.set(path, content)
   return { kind: 'ended', code: 0 }
 }
 

@@ -23,9 +23,8 @@ export const WRAPPERS = [
   'nohup',
 ]
 
-/**
- * Returns the item of `allow-skipped` for a command in etcd's unit. The item of a wrapper such as `sh -c`
- * includes its arguments, because it would otherwise accept any command.
- */
-export const itemOfCommand = (key: string, { path, program, args }: Command): string =>
-  `${key}=${[path, ...(WRAPPERS.includes(program) ? args : [])].join(' ')}`
+/** Returns the item of `allow-skipped` for a command in etcd's unit. Other arguments are another item. */
+export const itemOfCommand = (
+  key: string,
+  { path, args }: Pick<Command, 'path' | 'args'>,
+): string => `${key}=${[path, ...args].join(' ')}`

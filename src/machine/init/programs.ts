@@ -1,13 +1,18 @@
 import { NEVER } from '../../base/time.ts'
-import { capabilitiesOf } from '../../base/version.ts'
+import { capabilitiesOf, isEtcdExecutable } from '../../base/version.ts'
 import type { ProcessId } from '../../sim/host/program.ts'
 import type { InitSystem } from '../../sim/host/system.ts'
+import { imageOf } from '../image/image.ts'
+import { baseName } from '../image/paths.ts'
 import type { Command } from '../systemd/commands.ts'
 import type { UnitDefinition } from '../systemd/unit.ts'
 import { parseTimeSpan } from '../systemd/words.ts'
-import { toEtcdCommand } from './etcd-command.ts'
+import { type EtcdCommand, toEtcdCommand } from './etcd-command.ts'
+import { applyCommand, findRuntime } from './host-commands.ts'
 import { itemOfCommand } from './omission.ts'
+import { loadUnits } from './setup.ts'
 import { STUB_PROGRAM, type StubOptions } from './stub-program.ts'
+import { mayChangePath } from './unit-commands.ts'
 
 interface LaunchContext {
   readonly unit: UnitDefinition
@@ -15,38 +20,89 @@ interface LaunchContext {
   readonly files: ReadonlyMap<string, string>
   /** False if the machine may have other files too, because no user-data has provisioned it. */
   readonly hasAllFiles: boolean
+  readonly isPreCommand: boolean
 }
 
 /** Spawns a simulated process for a unit's command: etcd, or a stub for any other program. */
 export function startProgram(
   command: Command,
-  { unit, files, hasAllFiles }: LaunchContext,
+  { unit, files, hasAllFiles, isPreCommand }: LaunchContext,
   system: InitSystem,
 ): ProcessId {
-  const visible = { files: new Map(files), hasAllFiles }
-  const etcd = toEtcdCommand(command, unit, files)
+  const { program, args, environment } = command
+  const type = isPreCommand ? 'oneshot' : unit.type
+  const spawnStub = (end: StubOptions['end']): ProcessId => {
+    const stub: StubOptions = {
+      args,
+      env: environment,
+      files: new Map(files),
+      hasAllFiles,
+      notifiesReady: type === 'notify' && end === null,
+      end,
+    }
+    const isTaken = STEP_CLIENTS.has(program) || isEtcdExecutable(program)
+    return system.spawn(isTaken ? STUB_PROGRAM.name : program, program, stub)
+  }
+  const lacksWrapper = program === 'etcd-wrapper' && imageOf(files).wrapperRuntime === undefined
+  if (lacksWrapper && !files.has(command.path)) return spawnStub({ code: EXIT_EXEC, inUs: 0 })
+  const error = applyCommand(command, { unit, files, disk: system.disk }, type !== 'oneshot')
+  if (error !== undefined) {
+    system.logAs(program, error.message)
+    return spawnStub({ code: error.code, inUs: 0 })
+  }
+  const etcd = toEtcdCommand(command, { ...unit, type }, files)
   if (etcd !== undefined) {
-    const { executable, args, etcdVersion } = etcd
+    const { executable, etcdVersion } = etcd
     // Departure: the wrapper's image is always available, and its default tag is the machine's version.
     // See `containers` in docs/fidelity.md.
     const tag = ['ETCD_IMAGE_TAG', `v${capabilitiesOf(system.etcdVersion).release}`] as const
     const env = executable === 'etcd-wrapper' ? new Map([tag, ...etcd.env]) : etcd.env
-    return system.spawn('etcd', executable, { args, env, ...visible }, etcdVersion)
+    const options = {
+      args: etcd.args,
+      env,
+      files: new Map(etcd.files),
+      hasAllFiles,
+      missingFiles: listMissingFiles(etcd, unit, files),
+      localAddresses: usesDocker(unit, files) ? [DOCKER_BRIDGE] : [],
+    }
+    return system.spawn('etcd', executable, options, etcdVersion)
   }
-  const { program, args, environment: env } = command
-  const { type } = unit
-  const options = { args, env, ...visible }
   // A program that the scenario accepts may be part of the machine's image.
   const items = [
-    unit.name,
-    ...['ExecStart', 'ExecStartPre'].map((key) => itemOfCommand(key, command)),
+    ...(isPreCommand ? [] : [unit.name]),
+    ...['ExecStart', 'ExecStartPre'].map((key) =>
+      itemOfCommand(key, { path: command.path, args: [] }),
+    ),
   ]
   const exists =
     executableExists(command.path, files) || items.some((one) => system.allowsSkipped(one))
-  const end = exists ? decideStubExit(command, type) : { code: EXIT_EXEC, inUs: 0 }
-  const stub: StubOptions = { ...options, notifiesReady: type === 'notify' && end === null, end }
-  return system.spawn(STEP_CLIENTS.has(program) ? STUB_PROGRAM.name : program, program, stub)
+  return spawnStub(exists ? decideStubExit(command, type) : { code: EXIT_EXEC, inUs: 0 })
 }
+
+/** Returns the files that a container lacks: it has no volume for them, or the volume is another directory. */
+function listMissingFiles(
+  { settingFiles = [] }: EtcdCommand,
+  unit: UnitDefinition,
+  files: ReadonlyMap<string, string>,
+): readonly string[] {
+  const isElsewhere = (path: string) =>
+    !files.has(path) &&
+    [...files.keys()].some((other) => baseName(other) === baseName(path)) &&
+    !mayChangePath(path, unit, files)
+  return settingFiles
+    .filter(({ hostPath }) => hostPath === undefined || isElsewhere(hostPath))
+    .map(({ path }) => path)
+}
+
+/** The address of docker0, which exists once Docker runs. */
+const DOCKER_BRIDGE = '172.17.0.1'
+
+const usesDocker = (unit: UnitDefinition, files: ReadonlyMap<string, string>): boolean =>
+  [unit, ...loadUnits([...unit.requires, ...unit.wants, ...unit.after], files)].some(
+    ({ name, commands, preCommands }) =>
+      name === 'docker.service' ||
+      [...preCommands, ...commands].some((line) => findRuntime(line, files) === 'docker'),
+  )
 
 /** The simulated programs of these names take a step's request, and cannot read a unit's command. */
 const STEP_CLIENTS: ReadonlySet<string> = new Set(['curl', 'etcdctl', 'etcdutl'])

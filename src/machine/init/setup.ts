@@ -14,10 +14,10 @@ import { applyUserData } from '../cloudinit/apply-user-data.ts'
 import { parseCloudConfig } from '../cloudinit/cloud-config.ts'
 import { decompressUserData, isForIgnition } from '../cloudinit/user-data.ts'
 import { validateUserData } from '../cloudinit/validate.ts'
-import { ignitionFiles } from '../ignition/files.ts'
+import { listBootFiles } from '../ignition/image.ts'
 import { loadIgnitionConfig, presetUnits } from '../ignition/run.ts'
+import { imageOf } from '../image/image.ts'
 import { type Command, expandCommand } from '../systemd/commands.ts'
-import { SHIPPED_UNITS } from '../systemd/shipped-units.ts'
 import {
   listConfiguredUnits,
   listUnitFiles,
@@ -43,7 +43,8 @@ interface Setup {
   readonly runsFlatcarImage: boolean
   /**
    * True if the machine may be meant to run etcd although no command does: its user-data has errors
-   * and sets up no unit, or starts etcd through a shell or a wrapper, which is not simulated.
+   * and sets up no unit, amends etcd's unit of another image, or starts etcd through a shell or a
+   * wrapper, which is not simulated.
    */
   readonly isUnclear: boolean
 }
@@ -68,7 +69,8 @@ export const readSetup = memoize((userData: string): Setup => {
   const units = loadUnits(names, files)
   const commands = units.flatMap((unit) => listUnitEtcds(unit, files))
   const hasWrapper = units.some((unit) => listMainCommands(unit, files).some(startsEtcdIndirectly))
-  const isUnclear = hasWrapper || (hasErrors && names.length === 0)
+  const isAbsent = (name: string) => isStockEtcd(name) && units.every((unit) => unit.name !== name)
+  const isUnclear = hasWrapper || names.some(isAbsent) || (hasErrors && names.length === 0)
   // A unit that starts outweighs one that is only configured.
   const active = loadUnits(started, files).filter((unit) => listUnitEtcds(unit, files).length > 0)
   const deciding = active.length > 0 ? active : units
@@ -79,6 +81,8 @@ export const readSetup = memoize((userData: string): Setup => {
 
 /** The version of the default `ETCD_IMAGE_TAG`. Source: flatcar/scripts, etcd-member.service. */
 export const FLATCAR_ETCD_VERSION: EtcdVersion = '3.5'
+
+const isStockEtcd = (name: string): boolean => /^etcd(2|-member)?\.service$/.test(name)
 
 const isFlatcarImage = ({ executable, imageTag }: EtcdCommand): boolean =>
   executable === 'etcd-wrapper' && imageTag === undefined
@@ -116,7 +120,7 @@ function inferVersion(
 const isCoreOsEtcd = ({ name, commands }: UnitDefinition, files: Files): boolean =>
   name === 'etcd.service' &&
   commands[0]?.path === '/usr/bin/etcd' &&
-  listUnitFiles(name, files).some(([path]) => SHIPPED_UNITS.has(path))
+  listUnitFiles(name, files).some(([path]) => imageOf(files).units.has(path))
 
 /** The `coreos.etcd` section of a cloud-config has the options of etcd 0.4. */
 function findVersionOfSection(text: string): EtcdVersion | undefined {
@@ -170,7 +174,7 @@ function startsEtcdIndirectly({ program, args }: Command): boolean {
 function provision(userData: string) {
   if (isForIgnition(userData)) {
     const loaded = loadIgnitionConfig(userData)
-    const written = loaded.kind === 'accepted' ? ignitionFiles(loaded.config) : []
+    const written = loaded.kind === 'accepted' ? listBootFiles(loaded.config, loaded.image) : []
     const started = presetUnits(new Map(written.map(({ path, content }) => [path, content])))
     return { written, started, hasErrors: loaded.kind === 'rejected' || loaded.hasWarnings }
   }

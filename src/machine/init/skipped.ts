@@ -11,10 +11,18 @@ import {
   findUnsupportedFormat,
   listCloudInitKeys,
 } from '../cloudinit/user-data.ts'
-import { type Command, expandCommand, parseCommands } from '../systemd/commands.ts'
-import { SHIPPED_UNITS } from '../systemd/shipped-units.ts'
-import { listConfiguredUnits, listUnitFiles, type UnitDefinition } from '../systemd/unit.ts'
-import { type Assignment, parseUnitFile } from '../systemd/unit-file.ts'
+import {
+  baseName,
+  findVolatileParent,
+  isWithin,
+  listPaths,
+  matchesGlob,
+  overlaps,
+} from '../image/paths.ts'
+import type { Command } from '../systemd/commands.ts'
+import { findEnvironmentFiles } from '../systemd/environment-file.ts'
+import { listConfiguredUnits, type UnitDefinition } from '../systemd/unit.ts'
+import type { Assignment } from '../systemd/unit-file.ts'
 import { unwrapEtcdContainer } from './container.ts'
 import { toEtcdCommand } from './etcd-command.ts'
 import {
@@ -28,14 +36,16 @@ import {
   withScripts,
 } from './interference.ts'
 import { itemOfCommand, type Omission } from './omission.ts'
-import { findVolatileParent, isWithin, listPaths, overlaps } from './paths.ts'
+import { examinePreconditions } from './preconditions.ts'
+import { listMainCommands, listUnitEtcds, loadUnits, withOptionalFiles } from './setup.ts'
 import {
-  listMainCommands,
-  listUnitEtcds,
-  loadUnits,
-  SPECIFIERS,
-  withOptionalFiles,
-} from './setup.ts'
+  CONTAINER_UPKEEP,
+  HARMLESS_COMMAND,
+  listAssignments,
+  listCommands,
+  listDependencies,
+  SYSTEM_PROGRAM,
+} from './unit-commands.ts'
 
 type Files = ReadonlyMap<string, string>
 type Units = readonly UnitDefinition[]
@@ -55,11 +65,6 @@ const HARMLESS_DIRECTIVES = [
   /^(ExecReload|DefaultDependencies|RequiresMountsFor|StateDirectory|Standard(Output|Error))$/,
   /^(X-|StartLimit(Burst|Interval)|Limit|Log|Syslog|CPU|IO|BlockIO|OOM|Memory|Tasks)/,
 ]
-const HARMLESS_COMMAND = /^(mkdir|chown|chmod|echo|true|sleep)( |$)/
-/** Harmless around the start of etcd, but not in another unit that acts on a running etcd. */
-const CONTAINER_UPKEEP =
-  /^(docker|podman|rkt)( container| image)?( -\S+)* (pull|fetch|stop|kill|rm|gc)( |$)/
-const SYSTEM_PROGRAM = /^((\/usr)?\/s?bin\/)?[^/]+$/
 
 const REMOVE = 'Remove it'
 const FOR_HELPER = 'Supply the files that it writes, or steps that do the same, in its place'
@@ -88,7 +93,10 @@ export function findSkipped(machine: ConfigFilesWritten): readonly Skipped[] {
     .flatMap(({ environmentFiles }) => environmentFiles)
     .some(
       (path) =>
-        !path.startsWith('-') && !files.has(path) && !omitted.includes(path) && !isStockFile(path),
+        !path.startsWith('-') &&
+        findEnvironmentFiles(path, files).length === 0 &&
+        !omitted.includes(path) &&
+        !isStockFile(path, files),
     )
   const related = listDependencies([...etcdUnits, ...(lacksFile ? started : [])], units, files)
   const others = units.filter(({ name }) => related.every((unit) => unit.name !== name))
@@ -112,9 +120,20 @@ export function findSkipped(machine: ConfigFilesWritten): readonly Skipped[] {
     })
   })
   const ofFirewall = machine.started
-    .filter((name) => FIREWALL_UNIT.test(name) && units.every((unit) => unit.name !== name))
+    .filter((name) => FIREWALL_UNIT.test(name) && !files.has(toUnitPath(name)))
     .map((name) => ({ item: name, what: name, fix: 'Use `network.firewall` in its place' }))
-  const ofFiles = [...examineFiles(machine, related, hasEtcd), ...ofFirewall].map((one) => {
+  const ofImage = machine.disputed.map((item) => ({
+    item,
+    what: `that only one of Flatcar and Fedora CoreOS lets Ignition write ${item}`,
+    fix: 'Use the Butane config, whose variant names the system',
+  }))
+  const ofEtcd = etcdUnits.flatMap((unit) => examinePreconditions(unit, related, machine))
+  const ofFiles = [
+    ...examineFiles(machine, related, hasEtcd),
+    ...ofFirewall,
+    ...ofImage,
+    ...ofEtcd,
+  ].map((one) => {
     const findLine = (name: string) =>
       text
         .split('\n')
@@ -172,37 +191,6 @@ function loadStartedUnits({ started, files }: ConfigFilesWritten): Units {
 const mayStartEtcd = (unit: UnitDefinition, files: Files, hasEtcd: boolean): boolean =>
   (!hasEtcd && unit.type !== 'oneshot') ||
   listMainCommands(unit, files).some((command) => STARTS_ETCD.test(withScripts(command, files)))
-
-/** Returns `roots` and all that they pull in or wait for, whichever side declares it. */
-function listDependencies(roots: Units, units: Units, files: Files): Units {
-  const found = new Map(roots.map((unit) => [unit.name, unit]))
-  for (const { name, requires, wants, after } of found.values()) {
-    const earlier = units.filter(
-      ({ before, installedIn }) =>
-        before.includes(name) || installedIn.some((folder) => folder.startsWith(`${name}.`)),
-    )
-    for (const unit of [...earlier, ...loadUnits([...requires, ...wants, ...after], files)])
-      found.set(unit.name, unit)
-  }
-  return [...found.values()]
-}
-
-/** Returns the assignments that user-data has written, and that no empty one has reset. */
-function listAssignments({ name, loadError }: UnitDefinition, files: Files): readonly Assignment[] {
-  return (loadError === null ? listUnitFiles(name, files) : [])
-    .flatMap(([path, content]) => (SHIPPED_UNITS.has(path) ? [] : parseUnitFile(path, content)))
-    .flatMap((line) => (line.kind === 'assignment' ? line.assignment : []))
-    .filter(({ key }, at, all) => !all.slice(at).some((one) => one.key === key && one.value === ''))
-}
-
-function listCommands(
-  { key, value }: Assignment,
-  unit: UnitDefinition,
-  files: Files,
-): readonly Command[] {
-  const lines = key.startsWith('Exec') ? parseCommands(value, unit.name, SPECIFIERS).values : []
-  return lines.flatMap((line) => expandCommand(line, withOptionalFiles(unit), files) ?? [])
-}
 
 /** Returns each part of an assignment that is skipped, with the item and the fix for a unit that starts etcd. */
 function examine(
@@ -274,8 +262,11 @@ function examineFiles(
       (!hasEtcd && /etcd|\.(sh|service)$/.test(path)) ||
       path.split('/').some((name) => isRelated(name.replace(/\.(d|wants|requires)$/, ''))) ||
       [...named, ...dataDirs].some((one) => isWithin(one, path)) ||
-      related.some((unit) => unit.environmentFiles.some((one) => one.replace(/^-/, '') === path)) ||
+      related.some((unit) =>
+        unit.environmentFiles.some((one) => matchesGlob(one.replace(/^-/, ''), path)),
+      ) ||
       settingFiles.includes(baseName(path)) ||
+      /\/systemd\/system(\.conf|\/service\.d\/)/.test(path) ||
       started.some((name) => path === toUnitPath(name)),
   )
   const findFix = (path: string, content: string): string | undefined => {
@@ -329,8 +320,6 @@ function listSettingFiles(unit: UnitDefinition, files: Files): readonly string[]
   const settings = texts.join('\n').matchAll(/[-_]file["':= ]+([^\s"',}]+)/gi)
   return [...settings].map(([, path = '']) => path)
 }
-
-const baseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
 
 const toUnitPath = (name: string): string => `/etc/systemd/system/${name}`
 

@@ -1,23 +1,30 @@
 import { stringField, structField, structListField, type TypedStruct } from '../cloudinit/decode.ts'
 import type { ButanePath } from '../ignition/butane-report.ts'
-import { ignitionFiles, listOmissions, rootPath, UNIT_DIRECTORY } from '../ignition/files.ts'
+import { isEnabled, listOmissions, rootPath, UNIT_DIRECTORY } from '../ignition/files.ts'
+import { findWriteErrors, listBootFiles, listNodes, mayHaveOtherUnits } from '../ignition/image.ts'
+import type { Image } from '../image/image.ts'
+import { baseName, findVolatileParent } from '../image/paths.ts'
 import { loadUnit, type UnitDefinition } from '../systemd/unit.ts'
 import { parseUnitFile } from '../systemd/unit-file.ts'
 import { type EtcdLintOptions, lintEtcdCommands } from './etcd-command.ts'
 import { lintWarning } from './messages.ts'
+import { lintRequirements, lintStart } from './start.ts'
 import type { UnitContent, UnitIssue } from './unit-issue.ts'
 
 /** Dummy values: the checks do not depend on the machine. */
 const SPECIFIERS = { machineId: '0', bootId: '0', hostname: 'localhost', kernel: '0' }
 
-/** Finds what Butane accepts but systemd or etcd does not, such as unknown keys and flags. */
+/** Finds what Butane accepts but Ignition, systemd or etcd does not, such as unknown keys and flags. */
 export function lintButaneUnits(
   config: TypedStruct,
+  image: Image,
   options: EtcdLintOptions,
 ): readonly UnitIssue[] {
   const units = structListField(structField(config, 'systemd'), 'units')
-  const files = new Map(ignitionFiles(config).map(({ path, content }) => [path, content]))
+  const files = new Map(listBootFiles(config, image).map(({ path, content }) => [path, content]))
   const { omitted } = listOmissions(config, files)
+  const isWritten = (unit: string) =>
+    mayHaveOtherUnits(config, files) || omitted.map(baseName).includes(unit)
   const unitIssues = units.flatMap((unit, position) => {
     const name = stringField(unit, 'name')
     // Only the sections of service units are known to the parser.
@@ -27,14 +34,36 @@ export function lintButaneUnits(
     const isComplete = omitted.every((file) => !file.includes(`/${name}.d/`))
     const definition = isComplete ? loadUnit(name, files, SPECIFIERS) : undefined
     const issues = unitContents(unit, path).flatMap(({ text, at }) => lintUnitContent(text, at))
+    if (isComplete && definition === undefined && isEnabled(unit) && !isWritten(name)) {
+      const text = lintWarning('UNIT_MISSING', { unit: name, image: image.name })
+      return [...issues, { path, line: undefined, text }]
+    }
     return [...issues, ...(definition === undefined ? [] : lintMergedUnit(definition, path))]
   })
   const sources = locateFiles(config)
-  const etcdIssues = lintEtcdCommands(files, options).flatMap(({ file, line, text }) => {
+  const found = [
+    ...lintEtcdCommands(files, options),
+    ...lintStart(files),
+    ...lintRequirements(files, isWritten),
+  ]
+  const etcdIssues = found.flatMap(({ file, line, text }) => {
     const path = sources.get(file)
     return path === undefined ? [] : [{ path, line, text }]
   })
-  return [...unitIssues, ...etcdIssues]
+  return [...unitIssues, ...etcdIssues, ...lintStorage(config, image)]
+}
+
+function lintStorage(config: TypedStruct, image: Image): readonly UnitIssue[] {
+  const errors = findWriteErrors(config, image).map(({ at, cause, problem }): UnitIssue => {
+    const text = lintWarning('WRITE_FAILS', { cause, problem })
+    return { path: at, line: undefined, text: { ...text, severity: 'error' } }
+  })
+  const lost = listNodes(config, 'files').flatMap(({ path, at }) => {
+    const parent = findVolatileParent(path)
+    if (parent === undefined) return []
+    return { path: at, line: undefined, text: lintWarning('VOLATILE_FILE', { path, parent }) }
+  })
+  return [...errors, ...lost]
 }
 
 /** Returns where the config has the content of each file, by the file's path on the machine. */

@@ -31,7 +31,8 @@ import {
 } from '../ignition/butane-report.ts'
 import { BUTANE_SCHEMA, COMMON_FIELDS } from '../ignition/butane-schema.ts'
 import type { ButaneType } from '../ignition/butane-type.ts'
-import { METADATA_FILES, METADATA_UNIT } from '../systemd/afterburn.ts'
+import { IMAGES_BY_VARIANT } from '../ignition/image.ts'
+import { FLATCAR } from '../image/image.ts'
 import { reportEntryToIssue } from './butane-entries.ts'
 import { lintButaneUnits } from './butane-units.ts'
 import type { EtcdLintOptions } from './etcd-command.ts'
@@ -51,7 +52,8 @@ const TOP: YamlMark = { index: 0, line: 0, column: 0 }
  * WRONG_TYPE, DUPLICATE_KEY, UNKNOWN_KEY, EMPTY_SECTION, DUPLICATE_ENTRY, UNIT_SUFFIX,
  * DROP_IN_SUFFIX, UNIT_TEXT, NO_INSTALL_SECTION, PATH, MODE, TWO_SOURCES, LOCAL_FILE,
  * UNIT_PATH_CONFLICT, INVALID_CONFIG, IGNORED_LINE, TOKEN_PLACEHOLDER, SPACE_AFTER_BACKSLASH,
- * UNIT_LOAD_FAILED, UNKNOWN_FLAG, IGNORED_VARIABLE and CONTAINER_LINUX_CONFIG. The
+ * UNIT_LOAD_FAILED, UNIT_MISSING, CONTAINER_FAILS, IGNORED_ASSIGNMENT, UNREADABLE_ENVIRONMENT,
+ * WRITE_FAILS, VOLATILE_FILE, UNKNOWN_FLAG, IGNORED_VARIABLE and CONTAINER_LINUX_CONFIG. The
  * last is always the only issue.
  */
 export function lintButane(file: string, text: string, options: EtcdLintOptions = {}): Issue[] {
@@ -99,7 +101,9 @@ function lintDocument(context: ButaneLintContext): void {
     if (!isReported && !isConsequence(entry, entries))
       reportAt(context, mark, reportEntryToIssue(schema, entry))
   }
-  for (const issue of lintButaneUnits(config, context.options)) reportUnitIssue(context, issue)
+  const image = IMAGES_BY_VARIANT[translator.variant]
+  for (const issue of lintButaneUnits(config, image, context.options))
+    reportUnitIssue(context, issue)
 }
 
 /** Returns true for a setuid/setgid/sticky warning that is caused by a mode written in decimal. */
@@ -320,10 +324,11 @@ function placeholderHint(flags: readonly string[]): string {
   const examples = [...EC2_VARIABLES].flatMap(([placeholder, variable]) =>
     placeholders.includes(placeholder) ? `\${${variable}} for ${placeholder}` : [],
   )
+  const { unit, files } = FLATCAR.metadata
   const onEc2 = examples.length === 0 ? '' : ` (on EC2, ${formatNameList(examples)})`
   return [
     ` Butane does not expand placeholders, so replace ${formatNameList(placeholders)} by the machine's own value, or by your platform's Afterburn variable${onEc2}.`,
-    `For a variable, the drop-in also needs "Requires=${METADATA_UNIT}" and "After=${METADATA_UNIT}" under [Unit], and "EnvironmentFile=${METADATA_FILES[0]}" under [Service].`,
+    `For a variable, the drop-in also needs "Requires=${unit}" and "After=${unit}" under [Unit], and "EnvironmentFile=${files[0]}" under [Service].`,
   ].join(' ')
 }
 

@@ -3,6 +3,7 @@ import { formatNameList } from '../../base/text/name-list.ts'
 import type { IssueText } from '../../base/text/source.ts'
 import { createSourceText, issueAt, locationAt, type SourceText } from '../../base/text/source.ts'
 import { type ButaneEntry, locateEntry } from '../ignition/butane-report.ts'
+import { chooseImage } from '../ignition/image.ts'
 import { toIgnitionKey } from '../ignition/json.ts'
 import { findVersionWithoutSchema, parseIgnition, SCHEMA_VERSIONS } from '../ignition/read.ts'
 import { valueEntryToIssue } from './butane-entries.ts'
@@ -28,7 +29,8 @@ export function lintIgnition(file: string, text: string, options: EtcdLintOption
   if (parsed.kind === 'failed')
     return [ignitionIssueAt(source, parsed.at, parseIssue(parsed.problem))]
   const { document, entries, config } = parsed
-  const unitIssues = lintButaneUnits(config, options).map(({ path, text: issue }) => {
+  const { image } = chooseImage(config, parsed.version)
+  const unitIssues = lintButaneUnits(config, image, options).map(({ path, text: issue }) => {
     const steps = path.map((step) => (typeof step === 'string' ? toIgnitionKey(step) : step))
     const at = locateEntry(document, { kind: 'warning', path: steps, message: '' })
     return ignitionIssueAt(source, at.index, issue)

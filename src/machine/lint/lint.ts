@@ -24,6 +24,7 @@ import {
   findUnsupportedFormat,
   looksLikeIgnition,
 } from '../cloudinit/user-data.ts'
+import { CONTAINER_LINUX, isReadOnly } from '../image/image.ts'
 import { lintEtcd } from './etcd.ts'
 import type { EtcdLintOptions } from './etcd-command.ts'
 import { lintIgnition } from './ignition.ts'
@@ -156,7 +157,7 @@ function lintFiles(lint: LintContext): void {
   )) {
     const path = mapValue(lint, file, 'path')
     const text = scalarText(lint, path)
-    if (path === undefined || text === undefined || !/^\/usr(?!\/share\/oem\/)(\/|$)/.test(text))
+    if (path === undefined || text === undefined || !isReadOnly(CONTAINER_LINUX, `/${text}`))
       continue
     reportIssue(lint, path.at, {
       ...lintWarning('READ_ONLY_PATH', { path: text }),

@@ -139,6 +139,12 @@ const otherVersionHint = (versions: string, isWrapper: boolean): string =>
   `It is ${versions}. Remove it, or ${isWrapper ? 'set ETCD_IMAGE_TAG' : 'run another version'}.`
 
 /** The wording of each rule. The parameter is the type of the rule's `Issue.data`. */
+const WRITE_HINTS = {
+  exists: 'The image has this file. Add "overwrite: true", or use "append".',
+  'read-only': 'Use a path under /etc, /opt or /var.',
+  content: 'Correct the hash, the compression or the data.',
+}
+
 const RULES = {
   // Keys and values.
   ROOT: (data: { found: 'list' | 'text' }) => ({
@@ -264,6 +270,32 @@ const RULES = {
     hint: data.hasSeveralCommands
       ? 'Add an empty "ExecStart=" line before the new one.'
       : 'Correct the settings named in the error.',
+  }),
+  UNIT_MISSING: ({ unit, image }: { unit: string; image: string }) => ({
+    message: `The file does not define ${unit}, and ${image} is not known to have it.`,
+    hint: 'Correct the name, or add the unit with its contents.',
+  }),
+  IGNORED_ASSIGNMENT: ({ name }: { name: string }) => ({
+    message: `systemd ignores this assignment, because ${quoteShort(name)} is not the name of a variable.`,
+    hint: 'Write NAME=value, without "export".',
+  }),
+  UNREADABLE_ENVIRONMENT: ({ path }: { path: string }) => ({
+    message: `systemd cannot read ${quoteShort(path)}, because it has NUL bytes, as a file in UTF-16 does.`,
+    hint: 'Save it as UTF-8.',
+  }),
+  CONTAINER_FAILS: ({ reason, fix }: { reason: string; fix: string }) => ({
+    message: `The container does not start: ${reason}.`,
+    hint: fix,
+  }),
+
+  // Ignition's files.
+  WRITE_FAILS: ({ cause, problem }: { cause: keyof typeof WRITE_HINTS; problem: string }) => ({
+    message: `Ignition stops the boot: ${problem}.`,
+    hint: WRITE_HINTS[cause],
+  }),
+  VOLATILE_FILE: ({ path, parent }: { path: string; parent: string }) => ({
+    message: `${quoteShort(path)} is gone after the boot, which mounts an empty ${parent}.`,
+    hint: 'Use a path under /etc.',
   }),
 
   // Line-level checks.

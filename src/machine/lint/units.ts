@@ -14,6 +14,7 @@ import {
   reportIssue,
   scalarText,
 } from './node.ts'
+import { lintRequirements, lintStart } from './start.ts'
 
 const SUFFIX =
   /\.(service|socket|device|mount|automount|swap|target|path|timer|snapshot|slice|scope|network|netdev|link)$/
@@ -32,7 +33,12 @@ export function lintEtcdUnits(lint: LintContext, options: EtcdLintOptions): void
     ...[...nodes].map(([path, node]) => [path, scalarText(lint, node) ?? ''] as const),
     ...readSetup(lint.source.text).files,
   ])
-  for (const { file, line, text } of lintEtcdCommands(files, options)) {
+  const found = [
+    ...lintEtcdCommands(files, options),
+    ...lintStart(files),
+    ...lintRequirements(files, () => false),
+  ]
+  for (const { file, line, text } of found) {
     const node = nodes.get(file)
     if (node !== undefined) reportAtLine(lint, node, line, text)
   }

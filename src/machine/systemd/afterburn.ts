@@ -1,3 +1,6 @@
+import { hashToHexId } from '../../base/hash.ts'
+import type { Image } from '../image/image.ts'
+
 /** A machine's attributes according to its platform's metadata service. */
 export interface MachineMetadata {
   /** Null if the platform does not provide the address. */
@@ -6,20 +9,16 @@ export interface MachineMetadata {
   readonly hostname: string
 }
 
-/** The unit that runs Afterburn, which writes instance metadata to an environment file. */
-export const METADATA_UNIT = 'coreos-metadata.service'
-/** The current and the legacy path of that environment file. */
-export const METADATA_FILES = ['/run/metadata/flatcar', '/run/metadata/coreos'] as const
-
 /**
- * Variables by datasource, without the `COREOS_` prefix. The values `private`, `public` and `host`
- * are placeholders for the machine's attributes.
+ * Variables by datasource, without the `COREOS_` prefix. The values `private`, `public`, `host`,
+ * `public-host` and `instance` are placeholders for the machine's attributes.
  */
 const PLATFORMS: ReadonlyMap<string, string> = new Map([
   [
     'ec2-metadata-service',
     `EC2_IPV4_LOCAL=private EC2_IPV4_PUBLIC=public EC2_HOSTNAME=host EC2_REGION=us-east-1
-    EC2_AVAILABILITY_ZONE=us-east-1a EC2_INSTANCE_ID=i-0a1b2c3d4e5f60718 EC2_INSTANCE_TYPE=t3.small`,
+    EC2_AVAILABILITY_ZONE=us-east-1a EC2_INSTANCE_ID=instance EC2_INSTANCE_TYPE=t3.small
+    EC2_PUBLIC_HOSTNAME=public-host`,
   ],
   ['gce-metadata-service', 'GCE_IP_LOCAL_0=private GCE_IP_EXTERNAL_0=public GCE_HOSTNAME=host'],
   ['waagent', 'AZURE_IPV4_DYNAMIC=private AZURE_IPV4_VIRTUAL=public'],
@@ -58,15 +57,20 @@ export function metadataFile(
   program: string,
   datasource: string,
   { privateIpv4, publicIpv4, hostname }: MachineMetadata,
+  prefix: Image['metadata']['prefix'],
 ): string | undefined {
   const values = new Map([
     ['private', privateIpv4],
     ['public', publicIpv4],
     ['host', hostname],
+    ['public-host', publicIpv4 && hostname],
+    ['instance', `i-0${hashToHexId(`instance ${hostname}`).slice(0, 16)}`],
   ])
   const lines = variablesOf(program, datasource)?.flatMap(([name, value]) => {
     const text = values.has(value) ? values.get(value) : value
-    return text === null ? [] : [`${name}=${text}\n`]
+    // Flatcar renames Afterburn's variables to those of its predecessor.
+    const own = prefix === 'COREOS' ? name : name.replace('EC2', 'AWS').replace('GCE', 'GCP')
+    return text === null ? [] : [`${prefix}_${own}=${text}\n`]
   })
   return lines?.join('')
 }
@@ -78,7 +82,7 @@ function variablesOf(
   const text = AGENTS.has(program) ? PLATFORMS.get(datasource) : CUSTOM
   return text?.split(/\s+/).map((entry) => {
     const [name = '', value = ''] = entry.split('=')
-    return [`COREOS_${name}`, value]
+    return [name, value]
   })
 }
 

@@ -1,4 +1,4 @@
-import { parseEnvironmentFile } from './environment-file.ts'
+import { findEnvironmentFiles, isUnreadable, parseEnvironmentFile } from './environment-file.ts'
 import { resolveSpecifiers, type Specifiers } from './specifiers.ts'
 import { expandWord, splitWords, wordsWithUnknownEscapes } from './words.ts'
 
@@ -80,7 +80,7 @@ function validatePath(path: string, value: string): string | undefined {
 
 /**
  * Expands the variables of a command. `EnvironmentFile=` is read at every start and overrides
- * `Environment=`. Returns undefined if a required environment file is missing.
+ * `Environment=`. Returns undefined if a required environment file is missing or unreadable.
  *
  * @param files - The machine's files by path.
  *
@@ -96,9 +96,10 @@ export function expandCommand(
 ): Command | undefined {
   const environment = new Map(unit.environment)
   for (const entry of unit.environmentFiles) {
-    const content = files.get(entry.replace(/^-/, ''))
-    if (content === undefined && !entry.startsWith('-')) return undefined
-    for (const [name, value] of parseEnvironmentFile(content ?? '')) environment.set(name, value)
+    const found = findEnvironmentFiles(entry, files).map(([, content]) => content)
+    if (!entry.startsWith('-') && (found.length === 0 || found.some(isUnreadable))) return undefined
+    for (const content of found.filter((one) => !isUnreadable(one)))
+      for (const [name, value] of parseEnvironmentFile(content)) environment.set(name, value)
   }
   return {
     path,

@@ -1,3 +1,4 @@
+import { imageOf } from '../image/image.ts'
 import { findUnit, isUp, type Job, log, type Supervisor, type Unit } from './state.ts'
 import { loadUnit } from './unit.ts'
 
@@ -38,7 +39,13 @@ export function planJobs(
   if (kind === 'stop') return undefined
   for (const other of requires) {
     const problem = planJobs(systemd, transaction, 'start', other)
-    if (problem !== undefined) return problem
+    if (problem === undefined) continue
+    if (imageOf(systemd.files).dropsIncompleteJobs) {
+      transaction.delete(unit)
+      // Departure: systemd logs this only at the level debug.
+      log(systemd, `${name}: Cannot add dependency job: ${problem}`)
+    }
+    return problem
   }
   for (const other of wants) {
     const problem = planJobs(systemd, transaction, 'start', other) ?? ''

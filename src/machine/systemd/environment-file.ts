@@ -1,3 +1,5 @@
+import { matchesGlob } from '../image/paths.ts'
+
 /**
  * Matches a comment or an assignment. The groups are the name, the quoted parts that begin the
  * value, and the unquoted rest, in which quotes are literal. An unclosed quote extends to the end
@@ -6,6 +8,8 @@
 const ENTRY =
   /[#;](?:\\.?|[^\\\n\r])*|(\S[^=\n\r]*)(?:=((?:[^\S\n\r]|"(?:\\.?|[^"\\])*(?:"|$)|'[^']*(?:'|$))*)((?:\\.?|[^\\\n\r])*))?/gs
 const QUOTED = /"((?:\\.?|[^"\\])*)(?:"|$)|'([^']*)(?:'|$)|\s/gs
+
+const NAME = /^[A-Za-z_][A-Za-z0-9_]*\s*$/
 
 /**
  * Parses an `EnvironmentFile=`. Comments, lines without `=` and invalid names are skipped. A
@@ -16,10 +20,34 @@ const QUOTED = /"((?:\\.?|[^"\\])*)(?:"|$)|'([^']*)(?:'|$)|\s/gs
 export function parseEnvironmentFile(text: string): ReadonlyMap<string, string> {
   const variables = new Map<string, string>()
   for (const [, name = '', quoted, bare = ''] of text.matchAll(ENTRY)) {
-    if (quoted === undefined || !/^[A-Za-z_][A-Za-z0-9_]*\s*$/.test(name)) continue
+    if (quoted === undefined || !NAME.test(name)) continue
     variables.set(name.trimEnd(), quoted.replace(QUOTED, unquote) + readBare(bare))
   }
   return variables
+}
+
+/** Returns the names of the assignments that are skipped, such as "export A". */
+export const listInvalidNames = (text: string): readonly string[] =>
+  [...text.matchAll(ENTRY)].flatMap(([, name = '', quoted]) =>
+    quoted === undefined || NAME.test(name) ? [] : name.trimEnd(),
+  )
+
+/** systemd refuses a file with a NUL byte, which every file in UTF-16 has. Source: systemd 252, load_env_file. */
+export const isUnreadable = (text: string): boolean => text.includes('\0')
+
+/** Returns the paths and contents that a value of `EnvironmentFile=` names, in the order of reading. */
+export function findEnvironmentFiles(
+  entry: string,
+  files: ReadonlyMap<string, string>,
+): readonly (readonly [path: string, content: string])[] {
+  const pattern = entry.replace(/^-/, '')
+  const paths = /[*?[]/.test(pattern)
+    ? [...files.keys()].filter((path) => matchesGlob(pattern, path)).sort()
+    : [pattern]
+  return paths.flatMap((path) => {
+    const content = files.get(path)
+    return content === undefined ? [] : [[path, content] as const]
+  })
 }
 
 /** Inside double quotes a backslash escapes only the `PROTECTED` characters and newlines. */

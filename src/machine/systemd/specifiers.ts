@@ -15,14 +15,20 @@ const FIXED: ReadonlyMap<string, string> = new Map([
   ['%', '%'],
   ['C', '/var/cache'],
   ['E', '/etc'],
+  ['g', 'root'],
+  ['G', '0'],
   ['h', '/root'],
   ['L', '/var/log'],
   ['S', '/var/lib'],
   ['t', '/run'],
   ['T', '/tmp'],
   ['u', 'root'],
+  ['U', '0'],
   ['V', '/var/tmp'],
 ])
+
+/** The letters of the specifiers that are valid, but not simulated. */
+export const EMPTY_SPECIFIERS = 'aABdMoqswW'
 
 /**
  * Expands `%` specifiers. Valid ones that are not simulated expand to the empty string. Returns
@@ -37,6 +43,7 @@ export function resolveSpecifiers(
 ): string | undefined {
   const stem = unit.replace(/\.[a-z]+$/, '')
   const [prefix = '', instance = ''] = stem.split(/@(.*)/)
+  const lastPart = prefix.slice(prefix.lastIndexOf('-') + 1)
   const values = new Map([
     ...FIXED,
     ['m', machine.machineId],
@@ -47,13 +54,16 @@ export function resolveSpecifiers(
     ['n', unit],
     ['N', stem],
     ['p', prefix],
+    ['P', unescapeName(prefix)],
+    ['j', lastPart],
+    ['J', unescapeName(lastPart)],
     ['i', instance],
     ['I', unescapeName(instance)],
     ['f', `/${unescapeName(instance || prefix).replace(/^\//, '')}`],
   ])
   let isKnown = true
   const resolved = text.replace(/%([A-Za-z0-9%])/g, (_, letter: string) => {
-    if (!values.has(letter) && !/[aABdgGjJMoPqsUwW]/.test(letter)) isKnown = false
+    if (!values.has(letter) && !EMPTY_SPECIFIERS.includes(letter)) isKnown = false
     return values.get(letter) ?? ''
   })
   return isKnown ? resolved : undefined

@@ -24,7 +24,7 @@ interface JoinedLine {
  *
  * Source: systemd 252, systemd.syntax(7).
  */
-export function parseUnitFile(path: string, text: string): UnitLine[] {
+export function parseUnitFile(path: string, text: string, sections = KNOWN_KEYS): UnitLine[] {
   const lines: UnitLine[] = []
   let section: string | undefined
   for (const { text: joined, line } of joinLines(text)) {
@@ -33,7 +33,7 @@ export function parseUnitFile(path: string, text: string): UnitLine[] {
     const header = /^\[(.*)\]$/.exec(content)
     if (header !== null) {
       section = header[1] ?? ''
-      if (!KNOWN_KEYS.has(section) && !section.startsWith('X-')) {
+      if (!sections.has(section) && !section.startsWith('X-')) {
         lines.push({
           kind: 'ignored',
           warning: `${path}:${line}: Unknown section '${section}'. Ignoring.`,
@@ -42,7 +42,7 @@ export function parseUnitFile(path: string, text: string): UnitLine[] {
       continue
     }
     const equals = content.indexOf('=')
-    const ignored = ignoredLine(content, section, equals)
+    const ignored = ignoredLine(content, section, equals, sections)
     if (ignored !== undefined) {
       if (ignored !== '') lines.push({ kind: 'ignored', warning: `${path}:${line}: ${ignored}` })
       continue
@@ -63,10 +63,11 @@ function ignoredLine(
   content: string,
   section: string | undefined,
   equals: number,
+  sections: typeof KNOWN_KEYS,
 ): string | undefined {
   if (section === undefined) return 'Assignment outside of section. Ignoring.'
   if (equals === -1) return "Missing '=', ignoring line."
-  const known = KNOWN_KEYS.get(section)
+  const known = sections.get(section)
   if (known === undefined) return ''
   const key = content.slice(0, equals).trim()
   if (known.has(key) || key.startsWith('X-')) return undefined
@@ -81,7 +82,7 @@ function joinLines(text: string): JoinedLine[] {
   for (const [position, raw] of lines.entries()) {
     const line = raw.endsWith('\r') ? raw.slice(0, -1) : raw
     if (/^\s*[#;]/.test(line)) continue
-    const isContinued = line.endsWith('\\')
+    const isContinued = /(?<!\\)(\\\\)*\\$/.test(line)
     const part = isContinued ? `${line.slice(0, -1)} ` : line
     pending = (pending ?? '') + part
     if (isContinued && position < lines.length - 1) continue
@@ -94,7 +95,7 @@ function joinLines(text: string): JoinedLine[] {
 
 const keys = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/))
 
-/** The settings of a service, by section. Source: systemd 252, `systemd --dump-configuration-items`. */
+/** The settings of a service, by section. Source: systemd 252, `systemd --dump-configuration-items`; the NEWS of 253 to 257. */
 const KNOWN_KEYS: ReadonlyMap<string, ReadonlySet<string>> = new Map([
   [
     'Unit',
@@ -121,7 +122,7 @@ const KNOWN_KEYS: ReadonlyMap<string, ReadonlySet<string>> = new Map([
       AssertKernelCommandLine AssertKernelVersion AssertCredential AssertSecurity AssertCapability
       AssertACPower AssertMemory AssertCPUFeature AssertCPUs AssertEnvironment AssertUser
       AssertGroup AssertControlGroupController AssertOSRelease AssertMemoryPressure
-      AssertCPUPressure AssertIOPressure`),
+      AssertCPUPressure AssertIOPressure WantsMountsFor SurviveFinalKillSignal`),
   ],
   [
     'Service',
@@ -166,7 +167,19 @@ const KNOWN_KEYS: ReadonlyMap<string, ReadonlySet<string>> = new Map([
       IODeviceWeight IOReadIOPSMax IOWriteIOPSMax IODeviceLatencyTargetSec BlockIOAccounting
       StartupBlockIOWeight BlockIODeviceWeight BlockIOReadBandwidth BlockIOWriteBandwidth
       DisableControllers IPIngressFilterPath IPEgressFilterPath ManagedOOMMemoryPressureLimit
-      ManagedOOMPreference BPFProgram SocketBindAllow SocketBindDeny RestrictNetworkInterfaces`),
+      ManagedOOMPreference BPFProgram SocketBindAllow SocketBindDeny RestrictNetworkInterfaces
+      RestartSteps RestartMaxDelaySec RestartMode ReloadSignal OpenFile ImportCredential MemoryKSM
+      MemoryZSwapMax MemoryPressureWatch LogFilterPatterns DelegateSubgroup SetLoginEnvironment
+      FileDescriptorStorePreserve PrivatePIDs`),
   ],
-  ['Install', keys('Alias WantedBy RequiredBy Also DefaultInstance')],
+  ['Install', keys('Alias WantedBy RequiredBy Also DefaultInstance UpheldBy')],
+])
+
+/** The settings of system.conf that are simulated. Source: systemd-system.conf(5). */
+export const MANAGER_KEYS: typeof KNOWN_KEYS = new Map([
+  [
+    'Manager',
+    keys(`DefaultEnvironment DefaultTimeoutStartSec DefaultTimeoutStopSec DefaultRestartSec
+      DefaultStartLimitIntervalSec DefaultStartLimitBurst`),
+  ],
 ])

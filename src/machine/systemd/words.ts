@@ -7,10 +7,17 @@ import { type Micros, NEVER, seconds } from '../../base/time.ts'
 const RUN =
   /"((?:\\.|\\$|[^"\\])*)("|$)|'((?:\\.|\\$|[^'\\])*)('|$)|((?:\\.|\\$|[^\s"'\\])+)|(\s+)/gs
 
-/** Returns the replacement for a backslash and the character after it. */
+/** Returns the replacement for a backslash and what it escapes. */
 type Unescape = (pair: string, next: string) => string
 
-const readEscape: Unescape = (pair, next) => ESCAPES.get(next) ?? pair
+/** A backslash, and the character or the numeric code after it. */
+const ESCAPE = /\\(x[\da-fA-F]{2}|u[\da-fA-F]{4}|[0-3][0-7]{2}|.?)/gs
+
+function readEscape(pair: string, next: string): string {
+  if (next.length < 2) return ESCAPES.get(next) ?? pair
+  const code = /^\d/.test(next) ? Number.parseInt(next, 8) : Number.parseInt(next.slice(1), 16)
+  return code === 0 ? pair : String.fromCharCode(code)
+}
 
 /**
  * Splits a value at whitespace and removes quotes, which may start or end inside a word. Returns
@@ -41,7 +48,7 @@ function readWords(text: string, read: Unescape, allowsOpenQuote: boolean): stri
       continue
     }
     if ((doubleEnd === '' || singleEnd === '') && !allowsOpenQuote) return undefined
-    word = (word ?? '') + (double ?? single ?? bare ?? '').replace(/\\(.?)/gs, read)
+    word = (word ?? '') + (double ?? single ?? bare ?? '').replace(ESCAPE, read)
   }
   return word === undefined ? words : [...words, word]
 }

@@ -17,6 +17,10 @@ export interface StartOptions {
    * Default: false.
    */
   readonly hasAllFiles?: boolean
+  /** Paths that are known not to exist, as outside the volumes of a container. Default: none. */
+  readonly missingFiles?: readonly string[]
+  /** Further addresses to which the process can bind, and at which no other host reaches it. Default: none. */
+  readonly localAddresses?: readonly string[]
 }
 
 /** The name of a timer. Must be one of the string literals in `Program.timers`. */

@@ -56,6 +56,7 @@ import {
   validateLearnerCount,
 } from './bootstrap-mode.ts'
 import {
+  findMissingTlsFile,
   resolveInitialCluster,
   validateAuthToken,
   validateCompactionRetention,
@@ -195,8 +196,8 @@ function readAndBoot(
   }
   if (mode.kind !== 'proxy') {
     const { hasMember } = dataDir
-    const { hasAllFiles = false } = options
-    const member = { config, rules, hasMember, branch: mode.kind, files, hasAllFiles }
+    const { hasAllFiles = false, missingFiles = [] } = options
+    const member = { config, rules, hasMember, branch: mode.kind, files, hasAllFiles, missingFiles }
     if (mode.kind !== 'join') return bootMember(member, system)
     system.setTimer(LOADED_TIMER, 0, system.randomInt('load-time', 0, MAX_LOAD_US))
     return { kind: 'loading', member }
@@ -239,7 +240,9 @@ export function bootMember(member: MemberBoot, system: System): NonMemberPhase |
   const error = validateCompactionRetention(config)
   if (error !== undefined) return failStart(config, 'listeners', error, system)
   logSettings(config, branch === 'restart', system)
-  const serverError = validatePeerTls(config, member.hasAllFiles ? files : undefined)
+  const serverError =
+    findMissingTlsFile(config, member.missingFiles) ??
+    validatePeerTls(config, member.hasAllFiles ? files : undefined)
   if (serverError !== undefined) return failStart(config, 'server', serverError, system)
   printOutputLines(config.notices, system)
   ensureDataDir(config, files, system)

@@ -2,6 +2,7 @@ import { parseGoDuration, validateGoDuration } from '../../../base/go/duration.t
 import type { System } from '../../../sim/host/system.ts'
 import type { Config } from '../options/config.ts'
 import { parseUrlsMap } from '../options/urls-map.ts'
+import { isEncrypted } from './listeners.ts'
 import { resolveSrvCluster } from './srv-discovery.ts'
 
 /**
@@ -51,6 +52,17 @@ export const validateV2Stage = ({ isV2Enabled, v2Deprecation }: Config): string 
   isV2Enabled && v2Deprecation !== 'not-yet'
     ? `--enable-v2 and --v2-deprecation=${v2Deprecation} are mutually exclusive`
     : undefined
+
+/** Returns an error message if one of `missing` is a file of the peers' TLS, or of an encrypted client listener. */
+export function findMissingTlsFile(
+  { tls, clientListen }: Config,
+  missing: readonly string[],
+): string | undefined {
+  const path = [tls.peer, ...(clientListen.some(isEncrypted) ? [tls.client] : [])]
+    .flatMap(({ certFile, keyFile, trustedCaFile }) => [certFile, keyFile, trustedCaFile])
+    .find((one) => missing.includes(one))
+  return path && `open ${path}: no such file or directory`
+}
 
 /**
  * Returns an error message if the peer certificate or its key is not configured or does not exist.

@@ -80,7 +80,7 @@ export function bindMetrics({ metricsListen, tls }: Config, system: System): str
   return undefined
 }
 
-const isEncrypted = ({ url }: ListenAddress): boolean => /^(?:http|unix)s:/.test(url)
+export const isEncrypted = ({ url }: ListenAddress): boolean => /^(?:http|unix)s:/.test(url)
 
 /**
  * Returns the TLS mode of a listening socket.

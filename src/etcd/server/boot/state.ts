@@ -87,6 +87,7 @@ export interface MemberBoot extends Pick<Boot, 'config' | 'rules' | 'hasMember'>
   readonly branch: MemberBootstrapMode
   readonly files: NonNullable<StartOptions['files']>
   readonly hasAllFiles: boolean
+  readonly missingFiles: readonly string[]
 }
 
 /** The bootstrap modes that start a member rather than a proxy. */

@@ -2,11 +2,10 @@ import type { Micros } from '../../base/time.ts'
 
 const FOLDER = '/usr/lib/systemd/system'
 
-/**
- * Unit files of CoreOS (until 2017) and Flatcar (since 2021) by path, reduced to the settings that
- * affect a simulation.
- */
-export const SHIPPED_UNITS: ReadonlyMap<string, string> = new Map([
+type UnitFile = readonly [path: string, content: string]
+
+/** Unit files are reduced to the settings that affect a simulation. Flatcar has dropped these. */
+const LEGACY_UNITS: readonly UnitFile[] = [
   [
     `${FOLDER}/etcd.service`,
     `[Unit]
@@ -54,6 +53,10 @@ Restart=always
 RestartSec=10s
 `,
   ],
+]
+
+/** Source: coreos-overlay and init, in the repositories of CoreOS and Flatcar. */
+const COREOS_UNITS: readonly UnitFile[] = [
   [
     `${FOLDER}/locksmithd.service`,
     `[Unit]
@@ -118,14 +121,14 @@ RestartSec=10
 ExecStart=/usr/bin/coreos-metadata --cmdline --attributes=/run/metadata/flatcar
 `,
   ],
-  // Stubs, because other units and user-data refer to these names.
-  ...`docker early-docker containerd flanneld sshd ntpd rpcbind rpc-statd iscsid systemd-networkd
-    systemd-resolved systemd-timesyncd systemd-sysctl systemd-modules-load systemd-journald`
-    .split(/\s+/)
-    .map((name): [string, string] => [
-      `${FOLDER}/${name}.service`,
-      `[Service]\nExecStart=/usr/bin/${name}\n[Install]\nWantedBy=multi-user.target\n`,
-    ]),
+  ...daemons('flanneld ntpd systemd-networkd'),
+  ...idleUnits(`systemd-networkd-wait-online systemd-networkd-wait-online@ systemd-time-wait-sync
+    coreos-metadata-sshkeys@ sshkeys sshd-keygen sshd@ coreos-setup-environment ntpdate sntp
+    flatcar-setup-environment flannel-docker-opts extend-filesystems ensure-sysext issuegen motdgen
+    update-ca-certificates clean-ca-certificates update-ssh-keys-after-ignition update-engine-stub
+    ignition-delete-config enable-oem-cloudinit audit-rules iptables-restore ip6tables-restore
+    iptables-store ip6tables-store lvm2-activation lvm2-activation-early waagent vmtoolsd oem-gce
+    amazon-ssm-agent nvidia`),
   cloudinitUnit('oem-cloudinit', 'Cloudinit from platform metadata'),
   // Ordered after oem-cloudinit: some providers run both, and they write the same files.
   cloudinitUnit(
@@ -137,7 +140,65 @@ ExecStart=/usr/bin/coreos-metadata --cmdline --attributes=/run/metadata/flatcar
     'user-cloudinit-proc-cmdline',
     'Load cloud-config from url defined in /proc/cmdline',
   ),
+]
+
+/** Source: the units of systemd 252, and those of the packages that all images have. */
+const COMMON_UNITS: readonly UnitFile[] = [
+  ...daemons(`docker containerd sshd rpcbind rpc-statd iscsid systemd-resolved systemd-timesyncd
+    systemd-sysctl systemd-modules-load systemd-journald`),
+  ...idleUnits(`systemd-tmpfiles-setup systemd-tmpfiles-setup-dev systemd-tmpfiles-clean
+    systemd-udevd systemd-udev-settle systemd-udev-trigger systemd-hostnamed systemd-timedated
+    systemd-logind systemd-user-sessions systemd-sysusers systemd-sysext systemd-remount-fs
+    systemd-random-seed systemd-machine-id-commit systemd-journal-flush systemd-fsck@ systemd-fsck-root
+    systemd-cryptsetup@ systemd-growfs@ systemd-network-generator systemd-binfmt systemd-repart
+    systemd-update-done systemd-update-utmp dbus getty@ serial-getty@ user@ user-runtime-dir@ modprobe@
+    ldconfig auditd polkit sssd multipathd iscsi lvm2-monitor mdmonitor nfs-server nfs-utils
+    iptables ip6tables nftables`),
+]
+
+export const FLATCAR_UNITS = new Map([...COREOS_UNITS, ...COMMON_UNITS])
+
+export const CONTAINER_LINUX_UNITS = new Map([
+  ...LEGACY_UNITS,
+  ...daemons('early-docker'),
+  ...idleUnits('rkt-api rkt-gc rkt-metadata torcx'),
+  ...FLATCAR_UNITS,
 ])
+
+/** Source: Afterburn, systemd/afterburn.service; fedora-coreos-config, overlay.d and manifests. */
+export const FEDORA_COREOS_UNITS = new Map<string, string>([
+  [
+    `${FOLDER}/afterburn.service`,
+    `[Unit]
+Description=Afterburn (Metadata)
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=/usr/bin/afterburn --cmdline --attributes=/run/metadata/afterburn
+`,
+  ],
+  ...idleUnits(`NetworkManager NetworkManager-wait-online NetworkManager-dispatcher chronyd chrony-wait
+    zincati rpm-ostreed ostree-remount podman podman-restart podman-auto-update dbus-broker sshd-keygen@
+    afterburn-sshkeys@ afterburn-checkin afterburn-firstboot-checkin coreos-update-ca-trust
+    coreos-ignition-firstboot-complete coreos-ignition-delete-config systemd-time-wait-sync`),
+  ...COMMON_UNITS,
+])
+
+/** Services whose program is a stub. They exist because other units and user-data refer to them. */
+function daemons(names: string): readonly UnitFile[] {
+  return names
+    .split(/\s+/)
+    .map((name) => [
+      `${FOLDER}/${name}.service`,
+      `[Service]\nExecStart=/usr/bin/${name}\n[Install]\nWantedBy=multi-user.target\n`,
+    ])
+}
+
+/** Services that are active at once, without a process. */
+function idleUnits(names: string): readonly UnitFile[] {
+  const content = '[Service]\nRemainAfterExit=yes\nExecStop=/usr/bin/true\n'
+  return names.split(/\s+/).map((name) => [`${FOLDER}/${name}.service`, content])
+}
 
 /**
  * Returns the drop-ins of older images. Until April 2015, starting fleet also started etcd.
@@ -146,7 +207,7 @@ ExecStart=/usr/bin/coreos-metadata --cmdline --attributes=/run/metadata/flatcar
  *
  * Source: coreos-overlay, app-admin/fleet, files/fleet.service.
  */
-export function legacyDropIns(nowUs: Micros): readonly (readonly [string, string])[] {
+export function legacyDropIns(nowUs: Micros): readonly UnitFile[] {
   if (nowUs >= APRIL_2015) return []
   return [[`${FOLDER}/fleet.service.d/10-etcd.conf`, '[Unit]\nWants=etcd.service\n']]
 }
@@ -154,7 +215,7 @@ export function legacyDropIns(nowUs: Micros): readonly (readonly [string, string
 const APRIL_2015: Micros = 1_427_846_400_000_000
 
 /** Departure: systemd logs nothing about these units unless they fail. */
-function cloudinitUnit(name: string, description: string): readonly [string, string] {
+function cloudinitUnit(name: string, description: string): UnitFile {
   const unit = `[Unit]\nDescription=${description}\n`
   const service =
     '[Service]\nType=oneshot\nRemainAfterExit=yes\nTimeoutSec=10min\nLogLevelMax=notice\n'

@@ -45,3 +45,20 @@ export function overlaps(pattern: string, path: string): boolean {
 /** Returns true if a path of `listPaths` can mean exactly `path`. */
 export const canMean = (pattern: string, path: string): boolean =>
   componentsOf(pattern).length === componentsOf(path).length && overlaps(pattern, path)
+
+export const baseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
+
+export const parentOf = (path: string): string => cleanPath(`${path}/..`)
+
+/** Returns true if a pattern with the wildcards of glob(7) matches a path. */
+export function matchesGlob(pattern: string, path: string): boolean {
+  const source = pattern.replace(/\[(!?)(\w(?:[\w.]|-(?=\w))*)\]|\W/g, (text, not, set) => {
+    if (set !== undefined) return `[${not === '' ? '' : '^'}${dropEmptyRanges(set)}]`
+    return text === '*' ? '[^/]*' : text === '?' ? '[^/]' : `\\${text}`
+  })
+  return new RegExp(`^${source}$`).test(path)
+}
+
+/** A range that runs backwards matches nothing, but is an error in a regular expression. */
+const dropEmptyRanges = (set: string): string =>
+  set.replace(/(.)-(.)|-/g, (range, from, to) => (from <= to ? range : '')).replace(/^-|-$/g, '')

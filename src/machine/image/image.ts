@@ -1,0 +1,134 @@
+// What the operating system brings to a machine, before any user-data: one table for each image.
+// Ignition, coreos-cloudinit, systemd and the linter read it.
+//
+// Departure: a table lists what is known, and not the whole image of one release.
+// See `image-contents` in docs/fidelity.md.
+
+import { cleanPath } from '../../base/go/path.ts'
+import { isWithin } from './paths.ts'
+import { CONTAINER_LINUX_UNITS, FEDORA_COREOS_UNITS, FLATCAR_UNITS } from './stock-units.ts'
+
+export type Files = ReadonlyMap<string, string>
+
+export interface Image {
+  readonly name: string
+  /** The file by whose presence `imageOf` knows the image. */
+  readonly releaseFile: string
+  /** Unit files by path. */
+  readonly units: Files
+  /** The files that Ignition replaces only with `overwrite`. */
+  readonly files: readonly string[]
+  /** The directories that exist for etcd, and that belong to its user. */
+  readonly etcdDirectories: readonly string[]
+  /** The directories in /usr that can be written. */
+  readonly writable: readonly string[]
+  /** True if no directory can be added to `/`. */
+  readonly hasImmutableRoot: boolean
+  /** The container runtimes. */
+  readonly runtimes: readonly string[]
+  /** The runtime that `etcd-wrapper` calls; undefined if the image has no wrapper. */
+  readonly wrapperRuntime: 'rkt' | 'docker' | undefined
+  /** The unit that runs Afterburn, the environment files that it writes, and the prefix of its variables. */
+  readonly metadata: {
+    readonly unit: string
+    readonly files: readonly string[]
+    readonly prefix: 'COREOS' | 'AFTERBURN'
+  }
+  /** True if a wanted unit does not start when a unit that it requires is missing. Source: systemd 254, pull request 27852. */
+  readonly dropsIncompleteJobs: boolean
+}
+
+const words = (text: string): readonly string[] => text.split(/\s+/)
+
+export const FLATCAR: Image = {
+  name: 'Flatcar',
+  releaseFile: '/usr/share/flatcar/release',
+  units: FLATCAR_UNITS,
+  // Source: tmpfiles.d in Flatcar's init and baselayout; the files that its documentation overwrites;
+  // its issue 1207.
+  files: words(`/etc/flatcar/update.conf /etc/coreos/update.conf /etc/hosts /etc/resolv.conf
+    /etc/nsswitch.conf /etc/ntp.conf /etc/motd /etc/issue /etc/profile /etc/shells /etc/inputrc
+    /etc/lsb-release /etc/sudo.conf /etc/vim/vimrc /etc/passwd /etc/group /etc/security/limits.conf
+    /etc/ssl/openssl.cnf /etc/audit/rules.d/99-default.rules`),
+  // Source: coreos-overlay, app-admin/etcd-wrapper, also for the wrapper's runtime.
+  etcdDirectories: ['/var/lib/etcd'],
+  writable: ['/usr/share/oem'],
+  hasImmutableRoot: false,
+  runtimes: ['docker'],
+  wrapperRuntime: 'docker',
+  // Source: coreos-overlay, coreos-base/afterburn, files/coreos-metadata.service.
+  metadata: {
+    unit: 'coreos-metadata.service',
+    files: ['/run/metadata/flatcar', '/run/metadata/coreos'],
+    prefix: 'COREOS',
+  },
+  dropsIncompleteJobs: true,
+}
+
+/**
+ * The image of a cloud-config and of Ignition spec 2, which overwrite any file. Flatcar reads both
+ * formats too, so this has the units of both systems. Source: coreos-overlay.
+ */
+export const CONTAINER_LINUX: Image = {
+  ...FLATCAR,
+  name: 'Container Linux',
+  releaseFile: '/usr/share/coreos/release',
+  units: CONTAINER_LINUX_UNITS,
+  files: [],
+  etcdDirectories: ['/var/lib/etcd', '/var/lib/etcd2'],
+  runtimes: ['docker', 'rkt'],
+  wrapperRuntime: 'rkt',
+  dropsIncompleteJobs: false,
+}
+
+/** Source: the documentation of Fedora CoreOS, "Configuring Storage" and "Running Containers". */
+export const FEDORA_COREOS: Image = {
+  name: 'Fedora CoreOS',
+  releaseFile: '/usr/lib/fedora-release',
+  units: FEDORA_COREOS_UNITS,
+  // Source: Fedora's packages setup, systemd-resolved, chrony and openssh-server.
+  files: words(`/etc/hosts /etc/resolv.conf /etc/passwd /etc/group /etc/profile /etc/shells
+    /etc/chrony.conf /etc/ssh/sshd_config`),
+  etcdDirectories: [],
+  writable: ['/usr/local'],
+  hasImmutableRoot: true,
+  runtimes: ['docker', 'podman'],
+  wrapperRuntime: undefined,
+  // Source: Afterburn, systemd/afterburn.service and docs/usage/attributes.md.
+  metadata: { unit: 'afterburn.service', files: ['/run/metadata/afterburn'], prefix: 'AFTERBURN' },
+  dropsIncompleteJobs: true,
+}
+
+/** Returns the image of the machine that has these files. */
+export const imageOf = (files: Files): Image =>
+  [FLATCAR, FEDORA_COREOS].find(({ releaseFile }) => files.has(releaseFile)) ?? CONTAINER_LINUX
+
+const TOP_DIRECTORIES = words(
+  '/bin /boot /dev /etc /home /lib /lib64 /media /mnt /opt /proc /root /run /sbin /srv /sys /tmp /usr /var',
+)
+/** Links into /usr, and /usr itself. */
+const SYSTEM_DIRECTORIES = words('/usr /bin /sbin /lib /lib64')
+
+export function isReadOnly({ writable, hasImmutableRoot }: Image, path: string): boolean {
+  const isIn = (directories: readonly string[]) => directories.some((one) => isWithin(path, one))
+  return isIn(SYSTEM_DIRECTORIES) ? !isIn(writable) : hasImmutableRoot && !isIn(TOP_DIRECTORIES)
+}
+
+/** Source: file-hierarchy(7). */
+const STANDARD_DIRECTORIES = [
+  '/',
+  ...TOP_DIRECTORIES,
+  ...words('/var/lib /var/log /var/tmp /var/run'),
+]
+/** Where an image has more than its table lists, though nothing for etcd. */
+const POPULATED =
+  /^\/(s?bin|boot|dev|etc|home|lib(64)?|oem|proc|root|run|sys|usr|var\/(cache|home|log|run|lib\/(docker|container\w+|rkt|systemd)))(\/|$)/
+
+/** Returns whether the image has a file or a directory, or undefined if that is not known. */
+export function hasPath(image: Image, written: string): boolean | undefined {
+  const path = cleanPath(written)
+  if ([...STANDARD_DIRECTORIES, ...image.etcdDirectories, ...image.files].includes(path))
+    return true
+  const isLinkTarget = /^\/var\/(opt|srv|mnt|roothome|usrlocal)$/.test(path)
+  return isLinkTarget || (POPULATED.test(path) && !path.includes('etcd')) ? undefined : false
+}

@@ -1,0 +1,134 @@
+// Finds what decides whether etcd starts, and depends on more than the simulation knows: the
+// permissions of its user, the programs of the image, and settings that are not read.
+
+import { readSetting } from '../../base/text/flag-variable.ts'
+import type { ConfigFilesWritten } from '../cloudinit/event.ts'
+import { CONTAINER_LINUX, type Files, imageOf } from '../image/image.ts'
+import { isWithin } from '../image/paths.ts'
+import { EMPTY_SPECIFIERS } from '../systemd/specifiers.ts'
+import { isMasked, type UnitDefinition } from '../systemd/unit.ts'
+import { FILE_FLAGS, readEffectiveSetting, unwrapEtcdContainer } from './container.ts'
+import { toEtcdCommand } from './etcd-command.ts'
+import { findRuntime } from './host-commands.ts'
+import { listDataDirs } from './interference.ts'
+import type { Omission } from './omission.ts'
+import { listMainCommands, withOptionalFiles } from './setup.ts'
+import { listAssignments, listCommands } from './unit-commands.ts'
+
+/** Examines a unit that runs etcd. `related` has that unit and its dependencies. */
+export function examinePreconditions(
+  unit: UnitDefinition,
+  related: readonly UnitDefinition[],
+  machine: ConfigFilesWritten,
+): readonly Omission[] {
+  return [
+    ...examinePermissions(unit, related, machine),
+    ...examineRuntime(unit, machine),
+    ...examineSpecifiers(unit, machine.files),
+  ]
+}
+
+/** Another user than root needs a data directory of its own, and files that it can read. */
+function examinePermissions(
+  unit: UnitDefinition,
+  related: readonly UnitDefinition[],
+  { files, rootOnly, givenAway }: ConfigFilesWritten,
+): readonly Omission[] {
+  const changed = related
+    .flatMap((one) => listAssignments(one, files).flatMap((line) => listCommands(line, one, files)))
+    .filter(({ program, args }) =>
+      program === 'chown'
+        ? !args.some((arg) => /^(root|0)(:(root|0))?$/.test(arg))
+        : program === 'chmod' && args.some((arg) => /^0?\d\d[4-7]$|[ao]\+r/.test(arg)),
+    )
+  const pathsOf = (commands: typeof changed) =>
+    commands.flatMap(({ args }) => args.filter((arg) => arg.startsWith('/')))
+  const given = pathsOf(
+    changed.filter(
+      ({ program, args }) => program === 'chown' || args.some((arg) => /7$|\+rw/.test(arg)),
+    ),
+  )
+  return listMainCommands(unit, files).flatMap((command) => {
+    const etcd = toEtcdCommand(command, withOptionalFiles(unit), files)
+    if (etcd === undefined) return []
+    const isWrapper = etcd.executable === 'etcd-wrapper'
+    const container = unwrapEtcdContainer(command, withOptionalFiles(unit), files)
+    const [user = ''] = (
+      isWrapper ? (etcd.env.get('ETCD_USER') ?? '') : (container?.user ?? unit.user)
+    ).split(':')
+    if (['', 'root', '0'].includes(user)) return []
+    const own = [
+      ...(['etcd', ETCD_UID].includes(user) ? imageOf(files).etcdDirectories : []),
+      ...(container === undefined ? unit.directories : []),
+      ...givenAway,
+      ...given,
+      '/tmp',
+      '/var/tmp',
+      `/home/${user}`,
+    ]
+    // The wrapper gives the data directory to the user.
+    const dataDirs = isWrapper ? [] : listDataDirs([unit], files)
+    const configFile = etcd.files?.get(readSetting('config-file', etcd.args, etcd.env) ?? '')
+    const read = FILE_FLAGS.flatMap((flag) => {
+      const path = readEffectiveSetting(
+        flag,
+        etcd.args,
+        etcd.env,
+        flag === 'config-file' ? undefined : configFile,
+      )
+      return etcd.settingFiles?.find((one) => one.flag === flag)?.hostPath ?? path ?? []
+    })
+    const isIn = (path: string, directories: readonly string[]) =>
+      directories.some((one) => isWithin(path, one))
+    return [
+      ...dataDirs.filter((path) => !isIn(path, own)),
+      ...read.filter((path) => isIn(path, rootOnly) && !isIn(path, pathsOf(changed))),
+    ].map((path) => ({
+      item: path,
+      what: `the access of the user ${user} to ${path}`,
+      fix: 'Make that user its owner, in its entry of the user-data or with chown',
+    }))
+  })
+}
+
+/** The user etcd on Container Linux and Flatcar. Source: baselayout, passwd. */
+const ETCD_UID = '232'
+
+/** A system extension or a download can add a runtime, and a unit of the user's can replace Docker's. */
+function examineRuntime(
+  unit: UnitDefinition,
+  { files, omitted }: ConfigFilesWritten,
+): readonly Omission[] {
+  const image = imageOf(files)
+  return unit.commands.flatMap((line): Omission[] => {
+    const runtime = findRuntime(line, files)
+    if (runtime === undefined || files.has(line.path) || omitted.includes(line.path)) return []
+    // Flatcar reads the formats of Container Linux too, so these do not show the image.
+    if (!image.runtimes.includes(runtime) && image !== CONTAINER_LINUX) {
+      if (files.get('/etc/flatcar/enabled-sysext.conf')?.split(/\s+/).includes(runtime)) return []
+      const what = `${runtime}, which ${image.name} does not ship,`
+      return [{ item: runtime, what, fix: `Use ${image.runtimes.join(' or ')}` }]
+    }
+    const parts = [
+      ...['docker.socket', 'containerd.service'].filter((name) => isMasked(name, files)),
+      ...omitted.filter((path) => /^\/etc\/extensions\/(docker|containerd)/.test(path)),
+    ]
+    return (runtime === 'docker' ? parts : []).map((item) => ({
+      item,
+      what: `the effect on Docker of changing ${item}`,
+      fix: 'Leave it as the image has it',
+    }))
+  })
+}
+
+function examineSpecifiers(unit: UnitDefinition, files: Files): readonly Omission[] {
+  return listAssignments(unit, files)
+    .filter(({ key }) => /^(ExecStart$|Environment)/.test(key))
+    .flatMap(({ value }) => [...value.matchAll(/%(.)/g)])
+    .filter(([, letter = '']) => EMPTY_SPECIFIERS.includes(letter))
+    .map(([item]) => ({
+      item,
+      what: `the specifier ${item} in ${unit.name}`,
+      fix: 'Write its value',
+    }))
+}

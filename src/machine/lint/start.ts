@@ -1,0 +1,96 @@
+// Reports what keeps a unit from starting or from getting its variables, in any format of user-data.
+
+import type { IssueText } from '../../base/text/source.ts'
+import { type Files, imageOf } from '../image/image.ts'
+import { unwrapEtcdContainer } from '../init/container.ts'
+import { checkEnvironmentFile, checkTerminal } from '../init/container-errors.ts'
+import { parseOptions, toRuntimeCall, valuesOf } from '../init/container-options.ts'
+import { loadUnits, SPECIFIERS, withOptionalFiles } from '../init/setup.ts'
+import { expandCommand } from '../systemd/commands.ts'
+import {
+  findEnvironmentFiles,
+  isUnreadable,
+  listInvalidNames,
+} from '../systemd/environment-file.ts'
+import {
+  listConfiguredUnits,
+  listMissingUnits,
+  listUnitFiles,
+  type UnitDefinition,
+} from '../systemd/unit.ts'
+import { lintWarning } from './messages.ts'
+
+interface FileIssue {
+  readonly file: string
+  /** 1-based. */
+  readonly line: number
+  readonly text: IssueText
+}
+
+/** Places an issue on the last line of these files that has `needle`. */
+function locate(
+  texts: readonly (readonly [string, string])[],
+  needle: string,
+  text: IssueText,
+): readonly FileIssue[] {
+  return texts
+    .flatMap(([file, content]) =>
+      content
+        .split('\n')
+        .flatMap((line, at) => (line.includes(needle) ? { file, line: at + 1, text } : [])),
+    )
+    .slice(-1)
+}
+
+export function lintStart(files: Files): readonly FileIssue[] {
+  return loadUnits(listConfiguredUnits(files), files).flatMap((unit) => [
+    ...lintEnvironmentFiles(unit, files),
+    ...lintContainers(unit, files),
+  ])
+}
+
+/** @param isWritten - Returns true for a unit that the user-data provides with unknown content. */
+export function lintRequirements(
+  files: Files,
+  isWritten: (unit: string) => boolean,
+): readonly FileIssue[] {
+  const { name: image } = imageOf(files)
+  return listMissingUnits(files, SPECIFIERS)
+    .filter(({ name }) => !isWritten(name))
+    .flatMap(({ name, requiredBy }) =>
+      locate(
+        listUnitFiles(requiredBy, files),
+        name,
+        lintWarning('UNIT_MISSING', { unit: name, image }),
+      ),
+    )
+}
+
+const lintEnvironmentFiles = (unit: UnitDefinition, files: Files): readonly FileIssue[] =>
+  unit.environmentFiles
+    .flatMap((entry) => findEnvironmentFiles(entry, files))
+    .flatMap(([path, content]) =>
+      isUnreadable(content)
+        ? { file: path, line: 1, text: lintWarning('UNREADABLE_ENVIRONMENT', { path }) }
+        : listInvalidNames(content).flatMap((name) =>
+            locate([[path, content]], name, lintWarning('IGNORED_ASSIGNMENT', { name })),
+          ),
+    )
+
+function lintContainers(unit: UnitDefinition, files: Files): readonly FileIssue[] {
+  return [...unit.preCommands, ...unit.commands].flatMap((line) => {
+    const command = expandCommand(line, withOptionalFiles(unit), files)
+    const call = command && toRuntimeCall(command)
+    if (command === undefined || (call?.verb !== 'run' && call?.verb !== 'create')) return []
+    const [error] = [
+      ...valuesOf(parseOptions(call.args).options, '--env-file').map((path) =>
+        checkEnvironmentFile(call.runtime, path, files.get(path) ?? ''),
+      ),
+      checkTerminal(call),
+      unwrapEtcdContainer(command, withOptionalFiles(unit), files)?.error,
+    ].flatMap((one) => one ?? [])
+    if (error === undefined) return []
+    const text = lintWarning('CONTAINER_FAILS', { reason: error.message, fix: error.fix ?? '' })
+    return locate(listUnitFiles(unit.name, files), `${line.path} ${command.args[0]}`, text)
+  })
+}
