@@ -888,14 +888,20 @@ Machines and user-data:
   containers:
     direction: safer
     when: etcd runs in a container, or through `etcd-wrapper`
-    etcd: The image has to be pulled, and the container can have its own network and files. The wrapper's default tag depends on the release of Flatcar
-    simulator: The image is always there. etcd runs in the foreground with the host's network and disk, by default in the machine's version. It also finds a certificate that is not mounted
+    etcd: The image has to be pulled, and the container can have its own network. Podman can keep a container with `--rm` through a power loss, and Docker before 20.10 fails `rm -f` of a missing one. The wrapper's default tag depends on the release of Flatcar
+    simulator: The image is always there. etcd runs in the foreground with the host's network, by default in the machine's version. Such a container is gone, and `rm -f` succeeds. Under `rkt run`, etcd sees all files of the host
     evidence: source
-  unread-unit-settings:
+  image-contents:
     direction: safer
-    when: A unit gets settings from an `EnvironmentFile=` with a wildcard, a drop-in in `service.d` or `etcd-.service.d`, `DefaultEnvironment=`, or podman's `--env ETCD_*`
-    etcd: Applies them
-    simulator: Ignores them without a warning. A required `EnvironmentFile=` with a wildcard is missing
+    when: User-data writes a file of the image that etcdsim does not list, or runs `chown` or `chmod` on a missing path
+    etcd: Ignition stops the boot without `overwrite`, and the command fails
+    simulator: Both succeed
+    evidence: source
+  stock-units:
+    direction: stricter
+    when: A unit requires a service of the image that etcdsim does not list
+    etcd: Starts both
+    simulator: The service is not found. Add a unit of that name to the user-data
     evidence: source
   datasource-check:
     direction: safer

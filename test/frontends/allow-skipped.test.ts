@@ -62,7 +62,7 @@ describe.each<
   ['certs.service', { kv: NEEDS_CERTS, certs: FETCH }, 'Supply the files', { kv: ETCD, '/a': 'a' }],
   ['ProtectSystem', HARDENED, 'Remove it', { kv: ETCD }],
   [
-    'ExecStartPre=/usr/bin/install',
+    'ExecStartPre=/usr/bin/install -d /a',
     { kv: `ExecStartPre=/usr/bin/install -d /a\n${ETCD}` },
     'Supply the files',
     { kv: ETCD },
@@ -210,7 +210,10 @@ test.each([
   ['certs.service', { kv: AFTER_CERTS, certs: 'Type=oneshot\nExecStart=/opt/bin/fetch-certs' }],
   ['ExecStartPre=/opt/a', { kv: `ExecStartPre=/opt/a\n${ETCD}` }],
   // A unit that names etcd's program may start it, and so is no item.
-  ['ExecStart=/opt/a', { kv: AFTER_CERTS, certs: 'Type=oneshot\nExecStart=/opt/a /usr/bin/etcd' }],
+  [
+    'ExecStart=/opt/a /usr/bin/etcd',
+    { kv: AFTER_CERTS, certs: 'Type=oneshot\nExecStart=/opt/a /usr/bin/etcd' },
+  ],
 ])("a program in the machine's image counts as installed once %s is accepted", (item, entries) => {
   const { failures, warnings } = run(strictly(entries))
 
@@ -284,7 +287,20 @@ test.each([
 })
 
 test('a service with `podman run` passes', () => {
-  expect(run(strictly({ kv: CONTAINER.kv.replace('docker', 'podman') })).failures).toEqual([])
+  const kv = `ExecStartPre=/usr/bin/mkdir -p /a\n${CONTAINER.kv.replace('docker', 'podman')}`
+
+  expect(run(strictly({ kv })).failures).toEqual([])
+})
+
+test("a program's item does not accept it with other arguments", () => {
+  const remove = (path: string) => ({ kv: `ExecStartPre=/usr/bin/rm -rf ${path}\n${ETCD}` })
+  const item = 'ExecStartPre=/usr/bin/rm -rf /run/kv.pid'
+
+  expect(subjectsOf(strictly(remove('/run/kv.pid'), [item]))).toEqual([])
+  for (const accepted of [item, 'ExecStartPre=/usr/bin/rm'])
+    expect(subjectsOf(strictly(remove('/run/kv.pid /var/lib/kv'), [accepted]))).toContain(
+      `${item} /var/lib/kv`,
+    )
 })
 
 test("-p does not move a port in the host's network", () => {

@@ -54,10 +54,6 @@ test.each([
   ['ConditionKernelCommandLine=', { kv: `${ETCD}\n[Unit]\nConditionKernelCommandLine=a` }],
   ['/opt/bin/chown', { kv: `ExecStartPre=/opt/bin/chown a /a\n${ETCD}` }],
   ['/bin/truecrypt', { kv: `ExecStartPre=/bin/truecrypt\n${ETCD}` }],
-  [
-    'script ExecStartPre=mkdir',
-    { kv: `ExecStartPre=mkdir\n${ETCD}`, '/usr/local/bin/mkdir': '#!/bin/sh' },
-  ],
   ['/bin/cp', { kv: WITH_FILE, a: 'ExecStart=/bin/cp /a /etc/kv.env' }],
   ['/bin/cp', { kv: docker('--env-file /b --net=host -v /a:/data'), a: 'ExecStart=/bin/cp /c /b' }],
   ['/bin/cp', { kv: ETCD, a: `ExecStart=/bin/cp /a ${UNITS}/kv.service.d/a.conf` }],

@@ -77,7 +77,7 @@ describe('versions', () => {
   })
 })
 
-const tls = (key: string) => `ETCD_PEER_CERT_FILE=/pki/a ETCD_PEER_KEY_FILE=${key}`
+const tls = (key: string) => `ETCD_PEER_CERT_FILE=/etc/pki/a ETCD_PEER_KEY_FILE=${key}`
 
 describe.each([REMOTE, LOCAL])('a file with the contents %j', (contents) => {
   const withFile = (path: string, units: readonly object[], inline = '') =>
@@ -86,17 +86,17 @@ describe.each([REMOTE, LOCAL])('a file with the contents %j', (contents) => {
       storage: {
         files: [
           { path, contents, overwrite: true },
-          { path: '/known', contents: { inline } },
+          { path: '/etc/known', contents: { inline } },
         ],
       },
     })
 
   test.each([
-    ['/pki/a', `Environment=${tls('/pki/a')}`, ''],
-    ['/pki/a', 'EnvironmentFile=/known', tls('/pki/a').replace(' ', '\n')],
-    ['/a.env', 'EnvironmentFile=/a.env', ''],
-    ['/kv.env', 'EnvironmentFile=/%p.env', ''],
-    ['/a.yml', 'EnvironmentFile=/known', 'ETCD_CONFIG_FILE=/a.yml'],
+    ['/etc/pki/a', `Environment=${tls('/etc/pki/a')}`, ''],
+    ['/etc/pki/a', 'EnvironmentFile=/etc/known', tls('/etc/pki/a').replace(' ', '\n')],
+    ['/etc/a.env', 'EnvironmentFile=/etc/a.env', ''],
+    ['/etc/kv.env', 'EnvironmentFile=/etc/%p.env', ''],
+    ['/etc/a.yml', 'EnvironmentFile=/etc/known', 'ETCD_CONFIG_FILE=/etc/a.yml'],
     ['/etc/hostname', 'Environment=ETCD_NAME=%H', ''],
     [`${UNITS}/kv.service.d/a.conf`, '', ''],
     [`${UNITS}/a.service`, '[Unit]\nRequires=a.service\nAfter=a.service', ''],
@@ -117,17 +117,19 @@ describe.each([REMOTE, LOCAL])('a file with the contents %j', (contents) => {
   })
 
   test('does not provide another file', () => {
-    expect(boot(withFile('/pki/a', [etcdUnit(`Environment=${tls('/pki/b')}`)])).starts).toBe(false)
+    expect(
+      boot(withFile('/etc/pki/a', [etcdUnit(`Environment=${tls('/etc/pki/b')}`)])).starts,
+    ).toBe(false)
   })
 })
 
 test('warns of a remote part that spec 2 appends', () => {
-  const file = { filesystem: 'root', path: '/a.env', mode: 420 }
+  const file = { filesystem: 'root', path: '/etc/a.env', mode: 420 }
   const files = [file, { ...file, append: true, contents: REMOTE }]
-  const units = [etcdUnit('EnvironmentFile=/a.env')]
+  const units = [etcdUnit('EnvironmentFile=/etc/a.env')]
 
   expect(boot(ignition('2.2.0', { storage: { files }, systemd: { units } })).items).toEqual([
-    '/a.env',
+    '/etc/a.env',
   ])
 })
 
@@ -136,7 +138,7 @@ test('accepts local files that etcd does not read', async () => {
   const userData = butane({
     passwd: { users: [{ name: 'core', ssh_authorized_keys_local: ['a.pub'] }] },
     ignition: { security: { tls: { certificate_authorities: [LOCAL, { local: 'b' }] } } },
-    storage: { files: [{ path: '/a', contents: { ...LOCAL, verification }, append: [LOCAL] }] },
+    storage: { files: [{ path: '/etc/a', contents: { ...LOCAL, verification }, append: [LOCAL] }] },
   })
 
   expect(boot(userData)).toEqual({ starts: true, items: [] })

@@ -56,7 +56,9 @@ const LAUNCHES: Readonly<Record<string, (settings: Settings) => string>> = {
       { path: '/etc/kv.env', content: toVariables(settings) },
     ]),
   'a container': (settings) =>
-    ownUnit(`ExecStart=/usr/bin/docker run --net=host quay.io/coreos/etcd ${toFlags(settings)}`),
+    ownUnit(
+      `ExecStart=/usr/bin/docker run --net=host quay.io/coreos/etcd etcd ${toFlags(settings)}`,
+    ),
   'a configuration file': (settings) =>
     ownUnit('ExecStart=/usr/bin/etcd --config-file=/etc/kv.yaml', [
       { path: '/etc/kv.yaml', content: settings.map((pair) => `${pair.join(': ')}\n`).join('') },

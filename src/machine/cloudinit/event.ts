@@ -36,7 +36,7 @@ export interface ConfigFilesWritten {
   /** The sources of the Ignition configs that the user-data refers to. */
   readonly configs: readonly string[]
   readonly skippedKeys: readonly SkippedKey[]
-  /** The paths that only one of the images can take, if the config does not show its image. */
+  /** See `ImageChoice`. */
   readonly disputed: readonly string[]
   /** The written paths that only root can read. */
   readonly rootOnly: readonly string[]

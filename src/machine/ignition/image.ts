@@ -21,7 +21,7 @@ export const IMAGES_BY_VARIANT = { flatcar: FLATCAR, fcos: FEDORA_COREOS } as co
 
 export interface ImageChoice {
   readonly image: Image
-  /** The paths that the config can write on this image, but not on another that it may be for. */
+  /** The paths that Flatcar would refuse, if nothing else shows that the config is for Fedora CoreOS. */
   readonly disputed: readonly string[]
 }
 
@@ -44,7 +44,7 @@ export function chooseImage(config: TypedStruct, version: string): ImageChoice {
   const [onFlatcar, onFedora] = [refused(FLATCAR), refused(FEDORA_COREOS)]
   return onFlatcar.length > 0 && onFedora.length === 0
     ? { image: FEDORA_COREOS, disputed: onFlatcar }
-    : { image: FLATCAR, disputed: onFedora }
+    : { image: FLATCAR, disputed: [] }
 }
 
 const listNames = ({ units, metadata, runtimes }: Image): readonly string[] => [

@@ -2,7 +2,7 @@
 // Ignition, coreos-cloudinit, systemd and the linter read it.
 //
 // Departure: a table lists what is known, and not the whole image of one release.
-// See `image-contents` in docs/fidelity.md.
+// See `image-contents` and `stock-units` in docs/fidelity.md.
 
 import { cleanPath } from '../../base/go/path.ts'
 import { isWithin } from './paths.ts'

@@ -31,6 +31,7 @@ import {
   toRuntimeCall,
   valuesOf,
 } from './container-options.ts'
+import { isStockFile } from './interference.ts'
 import { loadUnits, withOptionalFiles } from './setup.ts'
 import { isLeftToSkipped, mayChangePath } from './unit-commands.ts'
 
@@ -144,7 +145,8 @@ function createContainer(
   const { runtime, verb } = call
   const { options } = parseOptions(call.args)
   for (const path of valuesOf(options, '--env-file')) {
-    const isMissing = !files.has(path) && pathExists(path, host) === false
+    const isMissing =
+      !files.has(path) && !isStockFile(path, files) && !mayChangePath(path, unit, files)
     const error = isMissing
       ? runtimeError(runtime, `open ${path}: no such file or directory`)
       : checkEnvironmentFile(runtime, path, files.get(path) ?? '')

@@ -35,7 +35,7 @@ import {
   STARTS_ETCD,
   withScripts,
 } from './interference.ts'
-import { itemOfCommand, type Omission } from './omission.ts'
+import { itemOfCommand, type Omission, WRAPPERS } from './omission.ts'
 import { examinePreconditions } from './preconditions.ts'
 import { listMainCommands, listUnitEtcds, loadUnits, withOptionalFiles } from './setup.ts'
 import {
@@ -124,7 +124,7 @@ export function findSkipped(machine: ConfigFilesWritten): readonly Skipped[] {
     .map((name) => ({ item: name, what: name, fix: 'Use `network.firewall` in its place' }))
   const ofImage = machine.disputed.map((item) => ({
     item,
-    what: `that only one of Flatcar and Fedora CoreOS lets Ignition write ${item}`,
+    what: `that Flatcar, unlike Fedora CoreOS, does not let Ignition write ${item}`,
     fix: 'Use the Butane config, whose variant names the system',
   }))
   const ofEtcd = etcdUnits.flatMap((unit) => examinePreconditions(unit, related, machine))
@@ -210,7 +210,8 @@ function examine(
   return commands.flatMap((command) => {
     const { path, program, args } = command
     const item = itemOfCommand(key, command)
-    const what = `${item} in ${unit.name}`
+    const shown = itemOfCommand(key, { path, args: WRAPPERS.includes(program) ? args : [] })
+    const what = `${shown} in ${unit.name}`
     const fix = key === 'ExecStart' ? FOR_LAUNCHER : FOR_HELPER
     if (files.has(path) || files.has(`/usr/local/bin/${path}`))
       return { item, what: `the script ${what}`, fix }

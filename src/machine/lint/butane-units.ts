@@ -8,7 +8,7 @@ import { loadUnit, type UnitDefinition } from '../systemd/unit.ts'
 import { parseUnitFile } from '../systemd/unit-file.ts'
 import { type EtcdLintOptions, lintEtcdCommands } from './etcd-command.ts'
 import { lintWarning } from './messages.ts'
-import { lintRequirements, lintStart } from './start.ts'
+import { lintRequirements, lintStart, lintTargets } from './start.ts'
 import type { UnitContent, UnitIssue } from './unit-issue.ts'
 
 /** Dummy values: the checks do not depend on the machine. */
@@ -44,6 +44,7 @@ export function lintButaneUnits(
   const found = [
     ...lintEtcdCommands(files, options),
     ...lintStart(files),
+    ...lintTargets(files),
     ...lintRequirements(files, isWritten),
   ]
   const etcdIssues = found.flatMap(({ file, line, text }) => {

@@ -275,6 +275,10 @@ const RULES = {
     message: `The file does not define ${unit}, and ${image} is not known to have it.`,
     hint: 'Correct the name, or add the unit with its contents.',
   }),
+  UNIT_NOT_STARTED: ({ unit }: { unit: string }) => ({
+    message: `${unit} is enabled, but no unit that is known to start at boot wants it.`,
+    hint: 'Use WantedBy=multi-user.target.',
+  }),
   IGNORED_ASSIGNMENT: ({ name }: { name: string }) => ({
     message: `systemd ignores this assignment, because ${quoteShort(name)} is not the name of a variable.`,
     hint: 'Write NAME=value, without "export".',

@@ -1,11 +1,12 @@
 // Reports what keeps a unit from starting or from getting its variables, in any format of user-data.
 
 import type { IssueText } from '../../base/text/source.ts'
+import { presetUnits } from '../ignition/run.ts'
 import { type Files, imageOf } from '../image/image.ts'
 import { unwrapEtcdContainer } from '../init/container.ts'
 import { checkEnvironmentFile, checkTerminal } from '../init/container-errors.ts'
 import { parseOptions, toRuntimeCall, valuesOf } from '../init/container-options.ts'
-import { loadUnits, SPECIFIERS, withOptionalFiles } from '../init/setup.ts'
+import { listUnitEtcds, loadUnits, SPECIFIERS, withOptionalFiles } from '../init/setup.ts'
 import { expandCommand } from '../systemd/commands.ts'
 import {
   findEnvironmentFiles,
@@ -13,6 +14,7 @@ import {
   listInvalidNames,
 } from '../systemd/environment-file.ts'
 import {
+  enableUnit,
   listConfiguredUnits,
   listMissingUnits,
   listUnitFiles,
@@ -63,6 +65,20 @@ export function lintRequirements(
         name,
         lintWarning('UNIT_MISSING', { unit: name, image }),
       ),
+    )
+}
+
+/** Reports an enabled unit that runs etcd, and that nothing pulls in at boot. */
+export function lintTargets(files: Files): readonly FileIssue[] {
+  const installed = new Map(files)
+  const enabled = presetUnits(files)
+  for (const name of enabled) enableUnit(name, '/etc', installed, SPECIFIERS)
+  const started = loadUnits(['multi-user.target'], installed).map(({ name }) => name)
+  return loadUnits(enabled, files)
+    .filter((unit) => enabled.includes(unit.name) && !started.includes(unit.name))
+    .filter((unit) => unit.installedIn.length > 0 && listUnitEtcds(unit, files).length > 0)
+    .flatMap(({ name }) =>
+      locate(listUnitFiles(name, files), 'edBy=', lintWarning('UNIT_NOT_STARTED', { unit: name })),
     )
 }
 

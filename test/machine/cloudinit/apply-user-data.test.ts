@@ -67,6 +67,7 @@ Environment="ETCD_PEER_ADDR=10.10.10.1:7001"
         },
       ],
       createdUsers: [],
+      rootOnly: [],
       unmasked: ['etcd', 'etcd2', 'fleet', 'locksmithd'].map(
         (name) => `/run/systemd/system/${name}.service`,
       ),
@@ -90,6 +91,10 @@ Environment="ETCD_PEER_ADDR=10.10.10.1:7001"
       type: 'simple',
       commands: [{ path: '/usr/bin/etcd', program: 'etcd', words: [], mayFail: false }],
       preCommands: [],
+      stopCommands: [],
+      postCommands: [],
+      directories: [],
+      user: 'etcd',
       environmentFiles: [],
       environment: new Map([
         ['ETCD_DATA_DIR', '/var/lib/etcd'],

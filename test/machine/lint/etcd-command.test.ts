@@ -98,7 +98,7 @@ test('checks drop-ins, and units that are written as files', () => {
   const texts = [
     `#cloud-config\ncoreos:\n  units:\n    - name: etcd2.service\n      drop-ins:\n        - name: a.conf\n          content: |\n${indent(lines, 12)}`,
     `#cloud-config\nwrite_files:\n  - path: ${path}\n    content: |\n${indent(lines, 6)}`,
-    `variant: flatcar\nversion: 1.0.0\nstorage:\n  files:\n    - path: ${path}\n      contents:\n        inline: |\n${indent(lines, 10)}`,
+    `variant: flatcar\nversion: 1.0.0\nstorage:\n  files:\n    - path: ${path.replace('etcd2', 'etcd-member')}\n      contents:\n        inline: |\n${indent(lines, 10)}`,
   ]
 
   expect(texts.flatMap(lint)).toEqual([10, 7, 10].map((line) => `${line}: etcd ${TYPO}`))

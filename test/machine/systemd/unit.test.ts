@@ -278,3 +278,25 @@ test('enabling a unit adds it to the Wants= of its target', () => {
 
   expect(loadUnit('multi-user.target', files, MACHINE)?.wants).toEqual(['web.service'])
 })
+
+// The expected values are those that `systemd-analyze verify` of systemd 252 printed for these files.
+test('reads specifiers, escapes, timeouts and the drop-ins of a prefix as systemd does', () => {
+  const folder = '/etc/systemd/system'
+  const unit = load('a-b-c.service', {
+    [`${folder}/a-b-c.service`]: String.raw`[Service]
+Environment=J=%j U=%U g=%g P=%P X=a\x2db O=\101
+Environment=Y=a\\
+Environment=Z=1
+TimeoutStartSec=5
+TimeoutSec=7
+ExecStart=/bin/true`,
+    [`${folder}/a-.service.d/10.conf`]: '[Service]\nEnvironment=PREFIX=1',
+    [`${folder}/service.d/10.conf`]: '[Service]\nEnvironment=HIDDEN=1',
+    [`${folder}/service.d/20.conf`]: '[Service]\nEnvironment=ALL=1',
+  })
+
+  expect([...(unit?.environment ?? [])].map((pair) => pair.join('=')).join(' ')).toBe(
+    String.raw`J=c U=0 g=root P=a/b/c X=a-b O=A Y=a\ Z=1 PREFIX=1 ALL=1`,
+  )
+  expect(unit?.startTimeoutUs).toBe(7_000_000)
+})

@@ -1,0 +1,433 @@
+// User-data that fails on a real machine, each beside the closest one that works.
+
+import { describe, expect, test } from 'vitest'
+import { stringify } from 'yaml'
+import { lintDocument } from '../../../src/harness/scenario/lint-document.ts'
+import { runScenario, scenario } from '../../../src/index.ts'
+
+type Step = NonNullable<Parameters<typeof scenario>[0]['steps']>[number]
+
+const IMAGE = 'quay.io/coreos/etcd:v3.5.30'
+const VOLUME = '--net=host -v /var/lib/etcd:/data'
+const ETCD = 'ExecStart=/usr/bin/etcd --data-dir=/var/lib/etcd'
+const MKDIR = 'ExecStartPre=/usr/bin/mkdir -p /var/lib/etcd'
+const TLS = (folder: string) => `--peer-cert-file=${folder}/a.crt --peer-key-file=${folder}/a.key`
+const REBOOT: readonly Step[] = [{ at: '4s', reboot: 'm1' }]
+const POWER_LOSS: readonly Step[] = [
+  { at: '4s', crash: 'm1' },
+  { at: '5s', boot: 'm1' },
+]
+
+const container = (runtime: string, options: string, command = 'etcd') =>
+  `ExecStart=/usr/bin/${runtime} run ${VOLUME} ${options} ${IMAGE} ${command} --data-dir=/data`
+const docker = (options: string, command?: string) => container('docker', options, command)
+const podman = (options: string) => `${MKDIR}\n${container('podman', options)}`
+const file = (path: string, inline = 'a', more = {}) => ({ path, contents: { inline }, ...more })
+const CERTIFICATES = [file('/etc/pki/kv/a.crt'), file('/etc/pki/kv/a.key')]
+
+interface Machine {
+  /** Lines of etcd's unit. */
+  readonly kv?: string
+  readonly variant?: 'flatcar' | 'fcos'
+  readonly target?: string
+  readonly files?: readonly object[]
+  readonly directories?: readonly object[]
+  readonly units?: readonly object[]
+  readonly steps?: readonly Step[]
+  /** Replaces all but `steps`. */
+  readonly userData?: string
+}
+
+function toUserData(machine: Machine): string {
+  const { kv = ETCD, variant = 'flatcar', target = 'multi-user', units = [] } = machine
+  const { files = [], directories = [] } = machine
+  const contents = `[Install]\nWantedBy=${target}.target\n[Service]\nRestart=always\nRestartSec=3\n${kv}\n`
+  const storage = files.length + directories.length > 0 ? { files, directories } : undefined
+  const systemd = { units: [{ name: 'kv.service', enabled: true, contents }, ...units] }
+  return machine.userData ?? stringify({ variant, version: '1.1.0', storage, systemd }, { lineWidth: 0 })
+}
+
+/** Returns whether etcd is healthy at the end, the journal, and the items that are skipped. */
+function boot(machine: Machine) {
+  const { steps = [] } = machine
+  const end = steps.length === 0 ? '5s' : '14s'
+  const { failures, warnings, trace } = runScenario(
+    scenario({
+      'etcd-version': '3.5',
+      cluster: { size: 1, 'user-data': `${toUserData(machine)}\n` },
+      steps: [...steps],
+      expect: [{ at: end, healthy: true }],
+      duration: end,
+    }),
+  )
+  return {
+    isHealthy: !failures.some(({ kind }) => kind === 'expectation'),
+    journal: trace.events
+      .flatMap(({ event }) => (event.kind === 'journal.line' ? event.text : []))
+      .join('\n'),
+    items: warnings.flatMap(({ kind, subject }) => (kind === 'not-simulated' ? subject : [])),
+  }
+}
+
+const ignition = (path: string, version = '3.3.0') =>
+  JSON.stringify({
+    ignition: { version },
+    storage: {
+      files: [
+        { path, contents: { source: 'data:,a' }, ...(version < '3' && { filesystem: 'root' }) },
+      ],
+    },
+    systemd: {
+      units: [
+        {
+          name: 'kv.service',
+          enabled: true,
+          contents: `[Install]\nWantedBy=multi-user.target\n[Service]\n${ETCD}\n`,
+        },
+      ],
+    },
+  })
+
+const cloudConfig = (path: string, unit = '') =>
+  `#cloud-config\n${stringify({
+    write_files: [{ path, content: 'a' }],
+    coreos: {
+      units: [{ name: 'kv.service', command: 'start', content: `${unit}\n[Service]\n${ETCD}\n` }],
+    },
+  })}`
+
+const hashed = (hash: string) => ({
+  files: [
+    {
+      path: '/etc/a',
+      contents: { source: 'data:,hello', verification: { hash: `sha256-${hash}` } },
+    },
+  ],
+})
+const wrapper = (lines: string) => ({
+  kv: `${lines}\nExecStart=/usr/lib/flatcar/etcd-wrapper ${TLS('/etc/ssl/certs')}`,
+  files: CERTIFICATES,
+})
+const withEnvironment = (text: string, kv: string) => ({ kv, files: [file('/etc/kv.env', text)] })
+const BAD = 'ETCD_HEARTBEAT_INTERVAL=x'
+
+/** The line of the journal, a machine whose etcd fails with it, and one whose etcd runs. */
+const PAIRS: readonly (readonly [string, Machine, Machine])[] = [
+  [
+    'A file exists there already and overwrite is false',
+    { files: [file('/etc/flatcar/update.conf')] },
+    { files: [file('/etc/flatcar/update.conf', 'a', { overwrite: true })] },
+  ],
+  [
+    'overwrite is false',
+    { userData: ignition('/etc/flatcar/update.conf') },
+    { userData: ignition('/etc/flatcar/update.conf', '2.2.0') },
+  ],
+  [
+    '/sysroot/usr/local/bin: read-only file system',
+    { files: [file('/usr/local/bin/a')] },
+    { files: [file('/usr/local/bin/a')], variant: 'fcos' },
+  ],
+  [
+    '/sysroot/data: read-only file system',
+    { files: [file('/data/a')], variant: 'fcos' },
+    { files: [file('/data/a')] },
+  ],
+  [
+    'hash verification failed',
+    hashed('0'.repeat(64)),
+    hashed('2cf24dba5fb0a30e26e83b2ac5b9e29e1b161e5c1fa7425e73043362938b9824'),
+  ],
+  [
+    'gzip: invalid header',
+    {
+      files: [
+        { path: '/etc/a', contents: { source: 'data:,not%20compressed', compression: 'gzip' } },
+      ],
+    },
+    {},
+  ],
+  [
+    'cloudinit-temp: read-only file system',
+    { userData: cloudConfig('/usr/bin/a') },
+    { userData: cloudConfig('/usr/share/oem/a') },
+  ],
+  [
+    'Failed to load environment files: No such file',
+    { kv: `EnvironmentFile=/run/a\n${ETCD}`, files: [file('/run/a')] },
+    { kv: `EnvironmentFile=/etc/a\n${ETCD}`, files: [file('/etc/a')] },
+  ],
+  [
+    'Failed to load environment files: Bad message',
+    withEnvironment('A\0=\0', `EnvironmentFile=/etc/kv.env\n${ETCD}`),
+    withEnvironment('A\0=\0', `EnvironmentFile=-/etc/kv.env\n${ETCD}`),
+  ],
+  [
+    'Unit coreos-metadata.service not found',
+    { kv: `${ETCD}\n[Unit]\nRequires=coreos-metadata.service`, variant: 'fcos' },
+    { kv: `${ETCD}\n[Unit]\nRequires=afterburn.service`, variant: 'fcos' },
+  ],
+  [
+    'Unit a.service not found',
+    { userData: cloudConfig('/etc/a', '[Unit]\nRequires=a.service') },
+    { userData: cloudConfig('/etc/a', '[Unit]\nRequires=systemd-networkd-wait-online.service') },
+  ],
+  [
+    'Cannot connect to the Docker daemon',
+    { kv: docker('--rm'), units: [{ name: 'docker.service', mask: true }] },
+    { kv: podman('--rm'), variant: 'fcos', units: [{ name: 'docker.service', mask: true }] },
+  ],
+  [
+    'status=203/EXEC',
+    { ...wrapper('Environment=ETCD_SSL_DIR=/etc/pki/kv'), variant: 'fcos' },
+    wrapper('Environment=ETCD_SSL_DIR=/etc/pki/kv'),
+  ],
+  [
+    'open /etc/ssl/certs/a.crt: no such file',
+    wrapper(''),
+    wrapper('Environment=ETCD_SSL_DIR=/etc/pki/kv'),
+  ],
+  [
+    '"/kv" is already in use',
+    { kv: docker('--name kv'), steps: REBOOT },
+    { kv: docker('--name kv --rm'), steps: REBOOT },
+  ],
+  [
+    '"kv" is already in use',
+    { kv: podman('--name kv'), variant: 'fcos', steps: REBOOT },
+    { kv: podman('--name kv --replace'), variant: 'fcos', steps: REBOOT },
+  ],
+  [
+    'is already in use',
+    { kv: `${docker('--name kv')}\nExecStop=/usr/bin/docker rm -f kv`, steps: POWER_LOSS },
+    { kv: `${docker('--name kv')}\nExecStopPost=/usr/bin/docker rm kv`, steps: POWER_LOSS },
+  ],
+  [
+    'is already in use',
+    { kv: `ExecStartPre=-/usr/bin/docker rm other\n${docker('--name kv')}`, steps: REBOOT },
+    { kv: `${docker('--name kv')}\nExecStop=/usr/bin/docker rm -f kv`, steps: REBOOT },
+  ],
+  [
+    'No such container: kv',
+    { kv: `ExecStartPre=/usr/bin/docker stop -t 5 kv\n${docker('--name kv')}` },
+    { kv: `ExecStartPre=/usr/bin/docker rm -f kv\n${docker('--name kv')}` },
+  ],
+  [
+    'exec: "--data-dir=/data"',
+    { kv: docker('', '') },
+    { kv: docker('--entrypoint /usr/local/bin/etcd', '') },
+  ],
+  [
+    'exec: "/usr/bin/etcd"',
+    { kv: docker('', '/usr/bin/etcd') },
+    { kv: docker('', '/usr/local/bin/etcd') },
+  ],
+  [
+    "'etcd' is not a valid flag",
+    { kv: docker('--entrypoint etcd') },
+    { kv: docker('--entrypoint=') },
+  ],
+  ['the input device is not a TTY', { kv: docker('-it') }, { kv: docker('-t') }],
+  [
+    'statfs /var/lib/etcd',
+    { kv: container('podman', ''), variant: 'fcos' },
+    { kv: container('podman', ''), variant: 'fcos', directories: [{ path: '/var/lib/etcd' }] },
+  ],
+  [
+    'bind source path does not exist',
+    { kv: docker('--mount type=bind,src=/srv/a,dst=/a') },
+    { kv: docker('-v /srv/a:/a') },
+  ],
+  [
+    'open /etc/pki/kv/a.crt: no such file',
+    { kv: docker('-v /etc/pki/kv:/pki', `etcd ${TLS('/etc/pki/kv')}`), files: CERTIFICATES },
+    { kv: docker('-v /etc/pki/kv:/pki', `etcd ${TLS('/pki')}`), files: CERTIFICATES },
+  ],
+  [
+    'open /etc/kv.yaml: no such file',
+    {
+      kv: docker('', 'etcd --config-file=/etc/kv.yaml'),
+      files: [file('/etc/kv.yaml', 'data-dir: /data')],
+    },
+    {
+      kv: docker('-v /etc/kv.yaml:/kv.yaml', 'etcd --config-file=/kv.yaml'),
+      files: [file('/etc/kv.yaml', 'data-dir: /data')],
+    },
+  ],
+  [
+    "'/var/lib/kv': File exists",
+    { kv: `ExecStartPre=/usr/bin/mkdir /var/lib/kv\n${ETCD}`, steps: REBOOT },
+    { kv: `ExecStartPre=/usr/bin/mkdir /run/etcd\n${ETCD}`, steps: REBOOT },
+  ],
+  [
+    "variable 'export A' contains whitespaces",
+    withEnvironment('export A=1', docker('--env-file /etc/kv.env')),
+    withEnvironment(BAD, docker('-e ETCD_HEARTBEAT_INTERVAL=100 --env-file /etc/kv.env')),
+  ],
+  [
+    'open /etc/kv.env: no such file',
+    { kv: docker('--env-file /etc/kv.env') },
+    withEnvironment('', docker('--env-file /etc/kv.env')),
+  ],
+  [
+    'ETCD_HEARTBEAT_INTERVAL',
+    withEnvironment(
+      'ETCD_HEARTBEAT_INTERVAL',
+      `Environment=${BAD}\n${docker('--env-file /etc/kv.env')}`,
+    ),
+    { kv: `Environment=${BAD}\n${docker('-e ETCD_*')}` },
+  ],
+  [
+    'ETCD_HEARTBEAT_INTERVAL',
+    { kv: `Environment=${BAD}\n${podman('--env ETCD_*')}`, variant: 'fcos' },
+    { kv: `Environment=${BAD}\n${podman('')}`, variant: 'fcos' },
+  ],
+  [
+    'ETCD_HEARTBEAT_INTERVAL',
+    withEnvironment(BAD, `EnvironmentFile=-/etc/*.env\n${ETCD}`),
+    withEnvironment('A=1', `EnvironmentFile=/etc/k[u-w].e?v\n${ETCD}`),
+  ],
+  [
+    'ETCD_HEARTBEAT_INTERVAL',
+    { files: [file('/etc/systemd/system.conf.d/a.conf', `[Manager]\nDefaultEnvironment=${BAD}`)] },
+    {
+      kv: `Environment=ETCD_HEARTBEAT_INTERVAL=100\n${ETCD}`,
+      files: [file('/etc/systemd/system.conf.d/a.conf', `[Manager]\nDefaultEnvironment=${BAD}`)],
+    },
+  ],
+  [
+    'ETCD_HEARTBEAT_INTERVAL',
+    { files: [file('/etc/systemd/system/service.d/a.conf', `[Service]\nEnvironment=${BAD}`)] },
+    { target: 'default' },
+  ],
+  [
+    'start operation timed out',
+    { kv: `Type=forking\nTimeoutSec=3\n${ETCD}` },
+    { kv: `Type=notify\nTimeoutSec=3\n${ETCD}`, target: 'basic' },
+  ],
+  [
+    'start operation timed out',
+    { kv: `Type=notify\nTimeoutSec=3\n${docker('--rm')}` },
+    { kv: `Type=notify\nNotifyAccess=all\nTimeoutSec=3\n${podman('--rm')}`, variant: 'fcos' },
+  ],
+  [
+    'cannot assign requested address',
+    {
+      kv: `${ETCD} --listen-metrics-urls= --listen-client-urls=http://172.17.0.1:2379,http://10.10.10.1:2379 --advertise-client-urls=http://10.10.10.1:2379`,
+    },
+    {
+      kv: docker(
+        '',
+        'etcd --listen-client-urls=http://172.17.0.1:2379,http://10.10.10.1:2379 --advertise-client-urls=http://10.10.10.1:2379',
+      ),
+    },
+  ],
+]
+
+test.each(PAIRS)('etcd fails with "%s" (%#)', (line, broken, working) => {
+  expect(boot(broken)).toMatchObject({ isHealthy: false, journal: expect.stringContaining(line) })
+  expect(boot(working)).toMatchObject({ isHealthy: true, items: [] })
+})
+
+describe('what is not certain is skipped, and fails nothing else', () => {
+  const CLEAN_UP = '/bin/sh -c docker rm kv || true'
+
+  test.each<readonly [string, Machine]>([
+    [
+      `ExecStartPre=${CLEAN_UP}`,
+      {
+        kv: `ExecStartPre=/bin/sh -c "docker rm kv || true"\n${docker('--name kv')}`,
+        steps: REBOOT,
+      },
+    ],
+    [
+      'ExecStartPre=/usr/bin/install -d /var/lib/etcd',
+      {
+        kv: `ExecStartPre=/usr/bin/install -d /var/lib/etcd\n${container('podman', '')}`,
+        variant: 'fcos',
+      },
+    ],
+    [
+      'ExecStartPre=mkdir',
+      {
+        kv: `ExecStartPre=mkdir\n${ETCD}`,
+        variant: 'fcos',
+        files: [file('/usr/local/bin/mkdir', '#!/bin/sh')],
+      },
+    ],
+    ['example.com/etcd:v3.5.30', { kv: docker('', '').replace('quay.io/coreos', 'example.com') }],
+    ['podman', { kv: podman('') }],
+    ['docker.socket', { kv: docker(''), units: [{ name: 'docker.socket', mask: true }] }],
+    ['/usr/local/bin/a', { userData: ignition('/usr/local/bin/a') }],
+    [
+      '/etc/systemd/system/a.service',
+      { kv: `${ETCD}\n[Unit]\nRequires=a.service`, files: [file('/etc/extensions/a.raw')] },
+    ],
+    ['/var/lib/kv', { kv: 'User=etcd\nExecStart=/usr/bin/etcd --data-dir=/var/lib/kv' }],
+    [
+      '/etc/pki/kv/a.key',
+      {
+        kv: `User=etcd\n${ETCD} ${TLS('/etc/pki/kv')}`,
+        files: [file('/etc/pki/kv/a.crt'), file('/etc/pki/kv/a.key', 'a', { mode: 0o600 })],
+      },
+    ],
+    ['%q', { kv: `${ETCD} --name=a%q` }],
+    ['RestartSteps', { kv: `RestartSteps=3\n${ETCD}` }],
+  ])('%s', (item, machine) => {
+    expect(boot(machine)).toMatchObject({ isHealthy: true, items: [item] })
+  })
+
+  test.each<Machine>([
+    { kv: `User=etcd\n${ETCD}` },
+    { kv: 'User=etcd\nStateDirectory=kv\nExecStart=/usr/bin/etcd --data-dir=/var/lib/kv' },
+    { kv: `User=kv\nExecStartPre=+/usr/bin/chown kv /var/lib/etcd\n${ETCD}` },
+    { kv: docker('--user 1000'), directories: [{ path: '/var/lib/etcd', user: { id: 1000 } }] },
+  ])('a user that owns the data directory is no item (%#)', (machine) => {
+    expect(boot(machine)).toMatchObject({ isHealthy: true, items: [] })
+  })
+})
+
+test('the journal names an assignment that systemd ignores, without its value', () => {
+  const { journal } = boot(
+    withEnvironment('export A=secret', `EnvironmentFile=/etc/kv.env\n${ETCD}`),
+  )
+
+  expect(journal).toContain("Ignoring invalid environment assignment 'export A=...': /etc/kv.env")
+})
+
+test("Fedora CoreOS has Afterburn's own variables", () => {
+  const name = `--name=\${AFTERBURN_AWS_PUBLIC_HOSTNAME}.\${AFTERBURN_AWS_INSTANCE_ID}`
+  const kv = `EnvironmentFile=/run/metadata/afterburn\n${ETCD} ${name}\n[Unit]\nRequires=afterburn.service\nAfter=afterburn.service`
+
+  expect(boot({ kv, variant: 'fcos' }).journal).toMatch(/"m1\.i-[\da-f]{17}"/)
+})
+
+test.each<readonly [string, string, Machine]>([
+  ['WRITE_FAILS', 'path: /etc/hosts', { files: [file('/etc/hosts')] }],
+  ['VOLATILE_FILE', 'path: /run/a', { files: [file('/run/a')] }],
+  ['UNIT_MISSING', 'Requires=', { kv: `${ETCD}\n[Unit]\nRequires=dockerd.service` }],
+  [
+    'UNIT_MISSING',
+    'etcd-member',
+    { variant: 'fcos', units: [{ name: 'etcd-member.service', enabled: true }] },
+  ],
+  ['CONTAINER_FAILS', 'docker run', { kv: docker('', '') }],
+  [
+    'IGNORED_ASSIGNMENT',
+    'export B',
+    withEnvironment('A=1\nexport B=1\n', `EnvironmentFile=/etc/kv.env\n${ETCD}`),
+  ],
+  [
+    'UNREADABLE_ENVIRONMENT',
+    'inline',
+    withEnvironment('A\0', `EnvironmentFile=/etc/kv.env\n${ETCD}`),
+  ],
+  ['UNIT_NOT_STARTED', 'WantedBy=', { target: 'multiuser' }],
+])('the linter reports %s at "%s"', (code, written, machine) => {
+  const text = toUserData(machine)
+  const line = text.split('\n').findIndex((one) => one.includes(written)) + 1
+
+  expect(lintDocument('a.bu', text, { read: () => undefined })).toMatchObject([
+    { code: `BUTANE_${code}`, line },
+  ])
+})
