@@ -44,7 +44,9 @@ function toUserData(machine: Machine): string {
   const contents = `[Install]\nWantedBy=${target}.target\n[Service]\nRestart=always\nRestartSec=3\n${kv}\n`
   const storage = files.length + directories.length > 0 ? { files, directories } : undefined
   const systemd = { units: [{ name: 'kv.service', enabled: true, contents }, ...units] }
-  return machine.userData ?? stringify({ variant, version: '1.1.0', storage, systemd }, { lineWidth: 0 })
+  return (
+    machine.userData ?? stringify({ variant, version: '1.1.0', storage, systemd }, { lineWidth: 0 })
+  )
 }
 
 /** Returns whether etcd is healthy at the end, the journal, and the items that are skipped. */
@@ -62,7 +64,7 @@ function boot(machine: Machine) {
   )
   return {
     isHealthy: !failures.some(({ kind }) => kind === 'expectation'),
-    journal: trace.events
+    journal: [...trace]
       .flatMap(({ event }) => (event.kind === 'journal.line' ? event.text : []))
       .join('\n'),
     items: warnings.flatMap(({ kind, subject }) => (kind === 'not-simulated' ? subject : [])),
