@@ -44,6 +44,7 @@ export function planApply(
   config: CloudConfig,
   addresses: Addresses,
   existingFiles: ReadonlyMap<string, string>,
+  image = CONTAINER_LINUX,
 ): ApplyPlan {
   const output: ApplyOutput = { log: [], files: [], existingFiles }
   const { log, files } = output
@@ -61,7 +62,7 @@ export function planApply(
   ]) {
     const path = cleanPath(`/${written}`)
     const mode = parseMode(permissions)
-    const isRefused = isReadOnly(CONTAINER_LINUX, path)
+    const isRefused = isReadOnly(image, path)
     writeFile(output, { path, content, mode: isRefused ? undefined : mode })
     if (isRefused) return stop(`open ${parentOf(path)}/cloudinit-temp: read-only file system`)
     if (mode === undefined) {

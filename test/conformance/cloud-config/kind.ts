@@ -17,6 +17,7 @@ import { planUnits } from '../../../src/machine/cloudinit/unit-plan.ts'
 import { classifyUserData, decompressUserData } from '../../../src/machine/cloudinit/user-data.ts'
 import { runCloudinitValidator } from '../../../src/machine/cloudinit/validate.ts'
 import type { ApplyOutput } from '../../../src/machine/cloudinit/write-files.ts'
+import { CONTAINER_LINUX } from '../../../src/machine/image/image.ts'
 import { differ } from '../differ.ts'
 import type { ConformanceKind } from '../kind.ts'
 import { decodeUserData, type Generated, toAddressSources, type Vector } from './vector.ts'
@@ -122,7 +123,9 @@ function comparePlan(
   generated: Generated,
 ): string | undefined {
   const { hostname, users, writeFiles } = config
-  const written = planApply({ ...emptyConfig(), writeFiles }, addresses, new Map())
+  // The recordings list the files that a config has, and were not made on a read-only /usr.
+  const image = { ...CONTAINER_LINUX, writable: ['/usr'] }
+  const written = planApply({ ...emptyConfig(), writeFiles }, addresses, new Map(), image)
   const invalidFile = generated.writeFiles?.find((file) => file.permissionsError !== undefined)
   const first =
     differ('hostname', hostname, generated.hostname ?? '') ??
