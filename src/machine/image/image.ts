@@ -94,7 +94,7 @@ export const FEDORA_COREOS: Image = {
   hasImmutableRoot: true,
   runtimes: ['docker', 'podman'],
   wrapperRuntime: undefined,
-  // Source: Afterburn, systemd/afterburn.service and docs/usage/attributes.md.
+  // Source: Afterburn, systemd/afterburn.service and its list of attributes.
   metadata: { unit: 'afterburn.service', files: ['/run/metadata/afterburn'], prefix: 'AFTERBURN' },
   dropsIncompleteJobs: true,
 }

@@ -36,6 +36,7 @@ function validationError(sources: Sources): string | undefined {
 const WITHOUT_TLS = {
   certFile: '',
   keyFile: '',
+  trustedCaFile: '',
   requiresClientCertificate: false,
 }
 
