@@ -98,7 +98,7 @@ export function resetHost(disk: Disk): void {
 }
 
 /** Returns undefined if it is not known whether a path exists. */
-export function pathExists(path: string, { unit, files, disk }: Host): boolean | undefined {
+function pathExists(path: string, { unit, files, disk }: Host): boolean | undefined {
   const isOwn = [...files.keys(), ...readHostState(disk).directories, ...unit.directories].some(
     (one) => isWithin(one, path),
   )

@@ -52,6 +52,8 @@ export function stepMetadataAgent(
       hostname: system.machine,
     },
     metadata.prefix,
+    (suffix) =>
+      [...files].some(([path, text]) => !metadata.files.includes(path) && text.includes(suffix)),
   )
   if (content === undefined) {
     system.logAs(program, 'unknown provider')

@@ -51,6 +51,8 @@ const AGENTS = new Set(['coreos-metadata', 'afterburn'])
  * Returns the environment file that `program` writes, or undefined if Afterburn does not support
  * the platform. Only a user-supplied agent writes `COREOS_CUSTOM_*`. Missing addresses are omitted.
  *
+ * @param isRead - Returns true if the user-data has a variable whose name ends so.
+ *
  * Source: Afterburn 5.4, docs/usage/attributes.md; Flatcar's coreos-metadata.service.
  */
 export function metadataFile(
@@ -58,13 +60,16 @@ export function metadataFile(
   datasource: string,
   { privateIpv4, publicIpv4, hostname }: MachineMetadata,
   prefix: Image['metadata']['prefix'],
+  isRead: (suffix: string) => boolean,
 ): string | undefined {
+  const instanceId = `i-0${hashToHexId(`instance ${hostname}`).slice(0, 16)}`
   const values = new Map([
     ['private', privateIpv4],
     ['public', publicIpv4],
     ['host', hostname],
-    ['public-host', publicIpv4 && hostname],
-    ['instance', `i-0${hashToHexId(`instance ${hostname}`).slice(0, 16)}`],
+    // etcd's environment is part of a run's fingerprint, so these two appear only where they are read.
+    ['public-host', isRead('_PUBLIC_HOSTNAME') ? publicIpv4 && hostname : null],
+    ['instance', isRead('_INSTANCE_ID') ? instanceId : 'i-0a1b2c3d4e5f60718'],
   ])
   const lines = variablesOf(program, datasource)?.flatMap(([name, value]) => {
     const text = values.has(value) ? values.get(value) : value
