@@ -20,7 +20,7 @@ const GROUPS = {
     'etcdctl',
     'workload',
   ],
-  machine: ['systemd', 'cloudinit', 'ignition', 'init', 'lint'],
+  machine: ['image', 'systemd', 'cloudinit', 'ignition', 'init', 'lint'],
   world: [],
   analysis: ['models', 'invariants', 'linearizability', 'requests', 'health', 'render'],
   harness: ['scenario', 'files', 'engine', 'verdict', 'report', 'run', 'view'],
