@@ -14,7 +14,7 @@ steps:
   - { at: 9s, put: { key: /a, value: "1" }, as: write }
   - { at: 10s, join: { machine: m4, learner: true, timeout: 9s } }
   - { at: 20s, etcdctl: "get /a --user=root:wrong", as: wrong }
-expect: [{ at: 21s, response: wrong, output: { contains: authentication failed } }]
+expect: [{ at: 21s, response: wrong, exit-code: 2, output: { contains: authentication failed } }]
 duration: 21s`
 
 test('with credentials, steps log in unless they name a user', () => {
