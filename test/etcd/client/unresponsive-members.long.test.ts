@@ -26,6 +26,21 @@ describe('a renewal that is unacknowledged for 6 s', () => {
     expect(listFailingSeeds(input, 15)).toEqual([])
   })
 
+  /** The renewal of 21 s times out at 27 s. The watch's own ping would fail only at 32 s. */
+  test('takes the watch of a waiter along, since they share a connection', () => {
+    const steps = [
+      { at: '5s', etcdctl: { run: 'lock job --ttl=60', to: 'm3' }, as: 'a', 'allow-failure': true },
+      { at: '6s', etcdctl: { run: 'lock job --ttl=15', from: 'bob', to: ['m1', 'm2'] }, as: 'b' },
+      { at: '16.5s', crash: 'm1' },
+      { at: '21s', etcdctl: { run: 'lease revoke $a', to: 'm3' } },
+    ]
+    const cluster = { size: 3, 'boot-at': ['0s', '8s', '0s'] }
+    const acquired = { by: '29s', since: '21s', ...outputOf('b') }
+    const input = { cluster, hosts: ['bob'], steps, expect: [acquired], duration: '29s' }
+
+    expect(listFailingSeeds(input, 2)).toEqual([])
+  })
+
   /** The lease is renewed at 9.5 s, and next at 13 s. */
   const cutHolder = (duration: string, expectations: readonly object[]) => ({
     cluster: 1,
