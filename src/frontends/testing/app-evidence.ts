@@ -9,7 +9,7 @@ import type { Finding } from '../../harness/verdict/evidence/finding.ts'
 import { formatExit, type ProcessRecord, type RunningApp } from '../../interop/apps/runtime/apps.ts'
 import type { Runtime } from '../../interop/apps/runtime/process.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
-import { findSourceLocation } from './failure.ts'
+import { findSourceLocation } from './stack.ts'
 
 /** What one application did on one host, across its restarts. */
 export interface AppEvidence {

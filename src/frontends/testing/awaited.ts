@@ -1,17 +1,9 @@
 import { SimError } from '../../base/errors.ts'
-
-/** The parts of a test that Vitest reveals in its worker. */
-interface VitestTask {
-  readonly type?: string
-  readonly concurrent?: boolean
-  readonly result?: { readonly state: string }
-  readonly context?: { onTestFinished?(listener: () => void): void }
-}
+import { findJestFileErrors, findVitestCaller } from './runners.ts'
 
 /**
- * Fails the current test of Vitest if it ends while `result` is pending. Vitest would otherwise end its
- * worker without waiting for a failure. Does nothing under other runners, and in a concurrent test,
- * where Vitest does not reveal which test is calling.
+ * Fails the current test of Vitest, or the current file of Jest, if it ends while `result` is pending.
+ * These runners would otherwise end without waiting for a failure.
  * @param signal A search that this signal has ended need not be awaited.
  */
 export function requireAwaited<T>(
@@ -19,8 +11,6 @@ export function requireAwaited<T>(
   result: Promise<T>,
   signal?: AbortSignal,
 ): Promise<T> {
-  const test: VitestTask | undefined = Reflect.get(globalThis, '__vitest_worker__')?.current
-  if (test?.type !== 'test' || test.concurrent) return result
   // Create the error now, so that its stack shows the call.
   const error = new SimError([
     {
@@ -30,12 +20,29 @@ export function requireAwaited<T>(
       hint: `Write \`await ${callee}(...)\`, or return the promise.`,
     },
   ])
-  let isPending = true
-  test.context?.onTestFinished?.(() => {
-    // A test that has failed or timed out already has a better error.
-    if (isPending && !signal?.aborted && test.result?.state !== 'fail') throw error
-  })
+  const settle = failUnlessSettled(error)
+  if (signal?.aborted) settle()
+  signal?.addEventListener('abort', settle)
   return result.finally(() => {
-    isPending = false
+    signal?.removeEventListener('abort', settle)
+    settle()
   })
+}
+
+/** Makes the current test or file end with an error, unless the returned function is called before. */
+function failUnlessSettled(error: Error): () => void {
+  const errors = findJestFileErrors()
+  if (errors !== undefined) {
+    errors.push(error)
+    return () => void (errors.includes(error) && errors.splice(errors.indexOf(error), 1))
+  }
+  // Any of several concurrent tests may await the call, so only the last to end can fail.
+  const tests = findVitestCaller()?.tests ?? []
+  const running = new Set(tests)
+  for (const test of tests)
+    test.context?.onTestFinished?.(() => {
+      // A test that has failed or timed out already has a better error.
+      if (test.result?.state !== 'fail' && running.delete(test) && running.size === 0) throw error
+    })
+  return () => running.clear()
 }

@@ -13,10 +13,12 @@ import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import type { Baseline } from '../../harness/verdict/baseline.ts'
 import type { Input } from './inputs.ts'
+import { findJestState, findVitestCaller, listTitles } from './runners.ts'
+import { findSourceLocation } from './stack.ts'
 
 /** Identifies the running test, as far as its runner reveals it. */
 export interface TestIdentity {
-  /** The `name` option, or else the test's title or file. */
+  /** The `name` option, or else the test's title, the place of its call or its file. */
   readonly name: string
   /** The POSIX shell command that runs the test. */
   readonly command: string
@@ -39,12 +41,16 @@ export interface Replay {
   readonly scenarioFile?: string
 }
 
-interface MatcherState {
-  readonly currentTestName?: string
-  readonly testPath?: string
+/** Returns a regular expression that matches a title. */
+function toPattern(title: string): string {
+  const pattern = title.replace(/[\\^$.*+?()[\]{}|]/g, '.')
+  // A runner would take other arguments for an option or a number.
+  return /^\p{L}/u.test(pattern) ? pattern : `(${pattern})`
 }
 
-const toPattern = (title: string): string => shellQuote(title.replace(/[\\^$.*+?()[\]{}|]/g, '.'))
+/** Vitest 5 puts " > " between the titles of a suite and its test when it filters, and earlier versions a space. */
+const VITEST_SEPARATOR = ' (> )?'
+
 const toArgument = (file = ''): string => shellQuote(toPortablePath(relative(process.cwd(), file)))
 
 /**
@@ -52,24 +58,25 @@ const toArgument = (file = ''): string => shellQuote(toPortablePath(relative(pro
  * first `await`.
  */
 export function identifyTest(name: string | undefined): TestIdentity {
-  const vitest: MatcherState | undefined =
-    '__vitest_worker__' in globalThis
-      ? Reflect.get(globalThis, Symbol.for('expect-global'))?.getState()
-      : undefined
-  const jest: MatcherState | undefined =
-    'JEST_WORKER_ID' in process.env
-      ? Reflect.get(globalThis, Symbol.for('$$jest-matchers-object'))?.state
-      : undefined
-  const { currentTestName: title, testPath } = vitest ?? jest ?? {}
   const launch = describeLaunch()
-  if (title !== undefined) {
+  const vitest = findVitestCaller()
+  if (vitest !== undefined) {
+    const file = toArgument(vitest.filepath)
+    const titles = vitest.tests.map(listTitles)
+    const pattern = titles.map((own) => own.map(toPattern).join(VITEST_SEPARATOR)).join('|')
+    const isKnown = titles.length === 1 && !vitest.tests[0]?.concurrent
     // Vitest starts its workers with flags of its own.
-    const runner = vitest
-      ? formatRunnerCommand('vitest run', { ...launch, execArgv: [] })
-      : formatRunnerCommand('jest', launch)
-    // vitest joins the titles of suites with " > " here, but with a space when it filters.
-    const command = `${runner} ${toArgument(testPath)} -t ${toPattern(title.replaceAll(' > ', ' '))}`
-    return { name: name ?? title, command }
+    const runner = formatRunnerCommand('vitest run', { ...launch, execArgv: [] })
+    return {
+      name: name ?? (isKnown ? titles.flat().join(' > ') : (locateCall() ?? file)),
+      command: `${runner} ${file}${pattern && ` -t ${shellQuote(pattern)}`}`,
+    }
+  }
+  const jest = findJestState()
+  const title = jest?.currentConcurrentTestName?.() ?? jest?.currentTestName
+  if (title !== undefined) {
+    const filter = `${toArgument(jest?.testPath)} -t ${shellQuote(toPattern(title))}`
+    return { name: name ?? title, command: `${formatRunnerCommand('jest', launch)} ${filter}` }
   }
   const resource = executionAsyncResource()
   const node = formatNodeCommand(launch)
@@ -79,8 +86,14 @@ export function identifyTest(name: string | undefined): TestIdentity {
   const nodeTitle = String(resource.name)
   return {
     name: name ?? nodeTitle,
-    command: `${node} --test --test-name-pattern=${toPattern(nodeTitle)} ${file}`,
+    command: `${node} --test --test-name-pattern=${shellQuote(toPattern(nodeTitle))} ${file}`,
   }
+}
+
+/** Returns the file and line of the user's call. Unlike the set of running tests, they are the same in a rerun. */
+function locateCall(): string | undefined {
+  const location = findSourceLocation(new Error())
+  return location ? `${location.file}:${location.line}` : undefined
 }
 
 /**

@@ -1,23 +1,12 @@
-import { spawnSync } from 'node:child_process'
 import { expect, test } from 'vitest'
-
-interface Report {
-  readonly testResults: readonly {
-    readonly assertionResults: readonly { title: string; failureMessages: string[] }[]
-  }[]
-}
+import { runFixture } from '../../support/vitest-fixture.ts'
 
 test('a test of Vitest fails if it ends while its check, simulate or fuzz is running', () => {
-  const args = ['run', '--config', 'test/fixtures/vitest/vitest.config.ts', '--reporter=json']
+  const errors = runFixture(['awaiting']).map(({ title, failureMessages }) => [
+    title,
+    failureMessages,
+  ])
 
-  const { stdout } = spawnSync(process.execPath, ['node_modules/vitest/vitest.mjs', ...args], {
-    encoding: 'utf8',
-  })
-
-  const { testResults }: Report = JSON.parse(stdout.slice(stdout.indexOf('{')))
-  const errors = testResults
-    .flatMap(({ assertionResults }) => assertionResults)
-    .map(({ title, failureMessages }) => [title, failureMessages])
   const unawaited = (callee: string) => [expect.stringContaining(`its call of ${callee}()`)]
   expect(Object.fromEntries(errors)).toEqual({
     'passes if two runs are awaited in turn': [],
@@ -27,5 +16,8 @@ test('a test of Vitest fails if it ends while its check, simulate or fuzz is run
     'fails for fuzz': unawaited('fuzz'),
     'fails for simulate': unawaited('simulate'),
     'fails for check with a body': unawaited('check'),
+    'passes beside a call that a neighbour awaits': [],
+    'passes if it awaits its call beside others': [],
+    'fails as a concurrent test': unawaited('simulate'),
   })
 })

@@ -92,7 +92,7 @@ describe('check', () => {
         ? "$env:ETCDSIM_REPLAY='.etcdsim/retry.json';"
         : 'ETCDSIM_REPLAY=.etcdsim/retry.json'
       expect(message).toContain(
-        `${assignment} npx vitest run test/frontends/testing/check.test.ts -t 'check shrinks a failure`,
+        `${assignment} npx vitest run test/frontends/testing/check.test.ts -t 'check (> )?shrinks a failure`,
       )
       vi.stubEnv('ETCDSIM_REPLAY', '.etcdsim/retry.json')
       const body = vi.fn(writesOnce(false))
