@@ -10,6 +10,7 @@ type Restatement = {
   readonly conclusion?: unknown
   readonly change?: unknown
   readonly attachedTo?: string
+  readonly value?: unknown
   readonly attempts?: unknown
 }
 
@@ -34,7 +35,7 @@ function withoutLabels(action: Action): Action {
  * so only its preview is covered. The rest of the response is determined by the requests, which are
  * covered in full. The purpose of a request, and the `stepName` and `workload` of an action, are only labels.
  * The `conclusion`, `change` and `attempts` of etcdctl restate exchanges that are covered, and the lease
- * of a changed key restates its request.
+ * and the value of a changed key restate its request.
  */
 export function fingerprintedPartOf(event: DomainEvent & RequestLabel & Restatement): object {
   if (hasAction(event)) return { ...event, action: withoutLabels(event.action) }
@@ -42,8 +43,8 @@ export function fingerprintedPartOf(event: DomainEvent & RequestLabel & Restatem
     const { purpose: _, ...unlabelled } = event
     return unlabelled
   }
-  if (event.attachedTo !== undefined) {
-    const { attachedTo: _, ...change } = event
+  if (event.kind === 'kv.changed' || event.kind === 'store.changed') {
+    const { attachedTo: _, value: __, ...change } = event
     return change
   }
   if (event.kind === 'etcdctl.exited' || event.kind === 'etcdctl.output') {

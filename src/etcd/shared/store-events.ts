@@ -1,3 +1,4 @@
+import { decodeUtf8 } from '../../base/text/utf8.ts'
 import type { System } from '../../sim/host/system.ts'
 import type { ExchangeId } from '../../sim/network/http.ts'
 import type { StoreEvent } from '../v2store/event.ts'
@@ -27,6 +28,13 @@ export function toClientKey({ namespace }: V2StoreAdapter, path: string): string
   return path.slice(namespace.length) || '/'
 }
 
+/** Every member repeats the value in its event, so a longer one would multiply the size of a trace. */
+const MAX_EVENT_VALUE_BYTES = 4096
+
+/** Returns the field `value` of an event about a changed key. */
+export const toValueField = (bytes: string | null) =>
+  bytes === null || bytes.length > MAX_EVENT_VALUE_BYTES ? {} : { value: decodeUtf8(bytes) }
+
 /** Emits the trace event for a store change and notifies watchers. */
 export function emitStoreChange(
   server: V2WatchServer,
@@ -40,7 +48,13 @@ export function emitStoreChange(
   if (event.isRefresh) emitTransientEvent(system, { kind: 'store.ttl-refreshed', name, index })
   const change = { name, memberId: server.id ?? name, key, storeIndex: index }
   if (event.action === 'expire') emitEvent(system, { kind: 'store.expired', ...change })
-  else emitEvent(system, { kind: 'store.changed', ...change, operation: event.action })
+  else
+    emitEvent(system, {
+      kind: 'store.changed',
+      ...change,
+      operation: event.action,
+      ...toValueField(event.node.value),
+    })
   notifyWatchers(server, adapter, system)
 }
 

@@ -308,11 +308,11 @@ function addStyleOptions(command: Command): Command {
 function defineInspect(context: CommandContext): void {
   const program = context.program
     .command('inspect')
-    .description('show the state, reachability, journal or trace of a run')
+    .description('show the state, reachability, journal, key history or trace of a run')
     .showHelpAfterError(
       formatUsageHint(context.terminal, 'inspect', 'state leader-partition --at 21s'),
     )
-  for (const define of [defineState, defineReach, defineJournal, defineTrace]) {
+  for (const define of [defineState, defineReach, defineJournal, defineHistory, defineTrace]) {
     define({ ...context, program })
   }
 }
@@ -336,6 +336,23 @@ function defineJournal({ program, terminal, setExitCode }: CommandContext): void
     .action(async (file: string, fields: string[], options) => {
       const { journalCommand } = await import('./commands/journal.ts')
       setExitCode(await journalCommand(file, fields, options, terminal))
+    })
+}
+
+function defineHistory({ program, terminal, setExitCode }: CommandContext): void {
+  program
+    .command('history')
+    .description('list the changes of keys, with time, writer, revision and value')
+    .showHelpAfterError(formatUsageHint(terminal, 'inspect history', 'run.ndjson --key jobs/'))
+    .allowExcessArguments(false)
+    .argument('<FILE>')
+    .option('--key <PREFIX>', 'list only the keys that begin with PREFIX')
+    .option('--json', 'print JSON, with whole values')
+    .addOption(seedOption())
+    .addOption(bugOption())
+    .action(async (file: string, options) => {
+      const { historyCommand } = await import('./commands/history.ts')
+      setExitCode(await historyCommand(file, options, terminal))
     })
 }
 

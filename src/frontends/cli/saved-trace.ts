@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { errorMessage, throwIssue } from '../../base/errors.ts'
-import type { Run } from '../../harness/run/run.ts'
-import { parseSavedRun } from '../../harness/run/saved-run.ts'
+import { parseSavedRun, type SavedRun } from '../../harness/run/saved-run.ts'
 import { findEditedPart } from '../../world/trace/ndjson.ts'
 import { pathKind } from './path-kind.ts'
 
@@ -20,7 +19,7 @@ export interface RunOverrides {
 export function loadTraceFile(
   path: string,
   { seed, bug = [], module }: RunOverrides,
-): Run | undefined {
+): SavedRun | undefined {
   if (!isTraceFile(path)) return undefined
   if (seed !== undefined || bug.length > 0 || module !== undefined) {
     throwIssue({

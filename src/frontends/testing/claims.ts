@@ -24,6 +24,8 @@ export function isSafetyFailure(thrown: unknown, timeline: Timeline): boolean {
   if (error instanceof InvariantViolationError || isArgumentError(error)) return true
   if (claims.has(error)) return claims.get(error) === 'safety'
   const isAssertion = error.name === 'AssertionError' || 'matcherResult' in error
-  const lastCall = timeline.list().findLast(({ kind }) => kind === 'call' || kind === 'failed')
+  const lastCall = timeline
+    .list()
+    .findLast(({ kind, call }) => (kind === 'call' || kind === 'failed') && !call?.isUnsent)
   return isAssertion || (!(error instanceof SimError) && lastCall?.kind !== 'failed')
 }

@@ -377,6 +377,7 @@ export async function runWorld<T>(
     isReplay,
     isExample: settings.isExample === true,
     steps: parts.faults.started,
+    apps: apps.started.map(({ spec }) => spec),
     loadFailures,
     thrower: describeThrower(apps.started, scheduler.failure?.value),
   }

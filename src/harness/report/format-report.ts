@@ -16,6 +16,7 @@ import { isViolation } from '../engine/failure.ts'
 import { type ReportCluster, shortId } from './clusters.ts'
 import type { ReportEvent } from './events.ts'
 import { formatFailures } from './format-failures.ts'
+import { formatHistory } from './history.ts'
 import type { Report } from './report.ts'
 import type { ReportSetting } from './settings.ts'
 
@@ -66,6 +67,7 @@ export function formatFacts(report: Report, style: ReportStyle, printed = ''): r
     ...(hasFailed ? [] : outcome),
     ...report.notes.flatMap((note) => wrapSentence(style, note)),
     ...formatEvents(report, style, printed),
+    ...formatWrites(report, style),
     ...(hasFailed ? outcome : []),
     ...formatState(report, style),
   ]
@@ -121,6 +123,13 @@ function formatEvents({ events, at }: Report, style: ReportStyle, printed: strin
   })
   const omitted = events.length - shown.length
   return [omitted === 0 ? 'Events' : `Events (${omitted} more left out)`, ...lines]
+}
+
+function formatWrites({ writes = [], at }: Report, style: ReportStyle): readonly string[] {
+  const lines = formatHistory(writes, at).flatMap(({ start, text }) =>
+    wrap(style, `  ${start}`, `  ${start}${text}`),
+  )
+  return lines.length === 0 ? [] : ['Last writes', ...lines]
 }
 
 /** Shortens a long message that the report has already quoted to its first words. */

@@ -49,6 +49,18 @@ const eventSchema = z.object({
   isMinor: z.boolean(),
 })
 
+const writeSchema = z.object({
+  t: z.int(),
+  writer: text,
+  operation: z.enum(['put', 'delete']),
+  key: text,
+  value: optionalText,
+  revision: z.int(),
+  api: z.enum(['v2', 'v3']),
+  isUnacknowledged: z.literal(true).exactOptional(),
+  isDeciding: z.literal(true).exactOptional(),
+})
+
 const memberSchema = z.object({
   name: text,
   id: text.nullable(),
@@ -75,6 +87,7 @@ const reportSchema: z.ZodType<Report> = z.object({
     }),
   ),
   events: z.array(eventSchema),
+  writes: z.array(writeSchema).exactOptional(),
   clusters: z.array(
     z.object({ clusterId: text.nullable(), listedBy: texts, members: z.array(memberSchema) }),
   ),

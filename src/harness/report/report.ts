@@ -2,7 +2,8 @@
 // point prints this one value, and a saved trace has it in its footer.
 //
 // events.ts chooses the events, and calls.ts the calls of applications. They are the rows, which rows.ts and requests.ts describe, subject.ts relates to the
-// failure and writes.ts to the requests that made them. clusters.ts and settings.ts describe the
+// failure and writes.ts to the requests that made them. last-writes.ts chooses the writes that are listed
+// apart, and history.ts describes them. clusters.ts and settings.ts describe the
 // state. engine/diagnoses/ evaluates the named conditions, and troubleshooting.ts links etcd's messages
 // and the state to the documentation. format-report.ts produces the text.
 //
@@ -27,6 +28,8 @@ import type { ClientRow } from './calls.ts'
 import { describeClusters, type ReportCluster, type ReportRegistry } from './clusters.ts'
 import { listEvents, type ReportEvent } from './events.ts'
 import { sortFailures } from './format-failures.ts'
+import type { HistoryEntry } from './history.ts'
+import { listLastWrites, type TestFacts } from './last-writes.ts'
 import { listClusters } from './outcome.ts'
 import { listSettings, type ReportSetting } from './settings.ts'
 import { findSubject } from './subject.ts'
@@ -52,6 +55,8 @@ export interface Report {
   readonly diagnoses: readonly Diagnosis[]
   /** The events, oldest first. */
   readonly events: readonly ReportEvent[]
+  /** The last writes to the keys that a failed property or test is about, oldest first. Absent if there are none. */
+  readonly writes?: readonly HistoryEntry[]
   /** Each distinct member list. */
   readonly clusters: readonly ReportCluster[]
   /** The states of the machines that are meant to run etcd, but are in no member list. */
@@ -71,6 +76,7 @@ export interface ReportInput {
   readonly failures?: readonly FailureFacts[]
   readonly verdict?: Verdict
   readonly clientRows?: readonly ClientRow[]
+  readonly test?: TestFacts
 }
 
 const SIMULATION: Rule = {
@@ -106,6 +112,7 @@ export function createFailureReport(simulation: Simulation, input: ReportInput):
   const failures = toRunFailures(facts, simulation)
   const diagnoses = findDiagnoses(run)
   const { events, messages } = listEvents(run, findSubject(run, first), { clientRows, diagnoses })
+  const writes = first ? listLastWrites(simulation, first, input.test) : []
   const { apart, ...state } = describeClusters(run)
   const bugs = [...new Set([...run.scenario.bugs, ...bugNames(run.options)])]
   return {
@@ -116,6 +123,7 @@ export function createFailureReport(simulation: Simulation, input: ReportInput):
     outcome: describeOutcome(run, first !== undefined),
     diagnoses,
     events,
+    ...(writes.length > 0 && { writes }),
     ...state,
     settings: [
       ...listSettings(run, apart),

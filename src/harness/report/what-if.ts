@@ -120,7 +120,7 @@ function listLostWrites(changes: readonly KeyChange[]): readonly string[] {
   // An acknowledged put has made a change. If only one can be its own, nothing else made that one.
   const isAuthor = (write: Write) =>
     write.outcome.action.kind === 'etcdctl' &&
-    write.changes[0]?.startsWith('v3 put') &&
+    write.changes[0]?.name.startsWith('v3 put') &&
     hasSucceeded(write.outcome) &&
     writes.indexOf(write) === writes.lastIndexOf(write)
   const unexplained = changes.filter(({ sources }) => !sources.some(isAuthor))

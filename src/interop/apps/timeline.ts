@@ -51,7 +51,8 @@ export class Timeline {
     this.rows.push(row)
     // Hash the text of log rows only. The text of other rows is our own wording, which must not
     // affect the fingerprint.
-    this.mark(kind === 'log' ? `${host} ${text}` : host)
+    // Only some versions of a client library reveal an unsent call.
+    if (!facts.call?.isUnsent) this.mark(kind === 'log' ? `${host} ${text}` : host)
     return row
   }
 

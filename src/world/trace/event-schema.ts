@@ -506,6 +506,7 @@ const TABLE: FieldTable = {
     ],
     key: KEY,
     storeIndex: 'number',
+    value: 'optional text',
   },
   'kv.changed': {
     needs: ['etcd-3'],
@@ -514,6 +515,7 @@ const TABLE: FieldTable = {
     key: KEY,
     revision: 'number',
     attachedTo: 'optional text',
+    value: 'optional text',
   },
   'kv.reads-skipped': { needs: ['etcd-3'], ...MEMBER, index: 'number' },
   'data-dir.read': {

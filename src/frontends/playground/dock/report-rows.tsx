@@ -159,3 +159,28 @@ export function LaneNames({ lanes }: { lanes: readonly AppLane[] }) {
     </div>
   )
 }
+
+/** A smaller window has no room for the last writes and the rows at once. */
+const MIN_WINDOW = { width: 700, height: 560 }
+
+/** Lists the last writes to the keys that the failure is about. */
+export function LastWrites({ report: { writes } }: { report: PageReport }) {
+  const list = useRef<HTMLDetailsElement>(null)
+  useLayoutEffect(() => {
+    if (list.current === null) return
+    list.current.open = innerWidth >= MIN_WINDOW.width && innerHeight >= MIN_WINDOW.height
+    if (writes.some(({ isDeciding }) => isDeciding))
+      list.current.scrollTop = list.current.scrollHeight
+  }, [writes])
+  if (writes.length === 0) return null
+  return (
+    <details class="last-writes" ref={list} data-testid="last-writes">
+      <summary>Last writes</summary>
+      {writes.map(({ line, isDeciding }, position) => (
+        <pre key={position} class={isDeciding ? 'bad' : undefined}>
+          {line}
+        </pre>
+      ))}
+    </details>
+  )
+}

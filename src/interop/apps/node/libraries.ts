@@ -2,6 +2,7 @@
 
 import { createRequire } from 'node:module'
 import { dirname } from 'node:path'
+import { describePath, toConnectionFacts } from '../network/describe-call.ts'
 import { outsideSandbox } from '../runtime/context.ts'
 import { currentProcess } from '../runtime/process.ts'
 import { compileModule } from './compile.ts'
@@ -58,7 +59,35 @@ export function isolateLoadedLibraries(): void {
   for (const file of Object.keys(cache)) {
     if (inspected.has(file)) continue
     inspected.add(file)
+    observeLibrary(file, cache[file]?.exports)
     if (STATEFUL_FILES.test(file.replaceAll('\\', '/'))) isolate(file, cache[file]?.exports)
+  }
+}
+
+const GRPC_CALL_FILE = /[\\/]@grpc[\\/]grpc-js[\\/]build[\\/]src[\\/]load-balancing-call\.js$/
+
+/** One attempt of a call in grpc-js. It has a `child` once it has a connection. */
+interface GrpcCall {
+  readonly methodName: string
+  readonly child: unknown
+  readonly ended: boolean
+  outputStatus?(status: { readonly code: number }, ...others: unknown[]): void
+}
+
+/** Records the calls that grpc-js fails before it has a connection, and that the network thus never sees. */
+export function observeLibrary(file: string, exports: unknown): void {
+  if (!GRPC_CALL_FILE.test(file)) return
+  const prototype: GrpcCall | undefined = Object(exports).LoadBalancingCall?.prototype
+  const real = prototype?.outputStatus
+  if (prototype === undefined || real === undefined) return
+  prototype.outputStatus = function (this: GrpcCall, status, ...others) {
+    const process = currentProcess()
+    if (process !== undefined && !this.ended && this.child === null) {
+      const text = `${describePath(this.methodName)}: never sent, for lack of a connection (code ${status.code})`
+      const call = { ...toConnectionFacts(text, text), isUnsent: true }
+      process.runtime.timeline.add('failed', process.host, text, { call })
+    }
+    real.call(this, status, ...others)
   }
 }
 

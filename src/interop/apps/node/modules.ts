@@ -6,7 +6,7 @@ import { outsideSandbox } from '../runtime/context.ts'
 import type { AppProcess } from '../runtime/process.ts'
 import { type CompiledModule, compileModule, resolveModule } from './compile.ts'
 import type { ModuleContext, ModuleRequest } from './es-module.ts'
-import { loadSharedLibrary } from './libraries.ts'
+import { loadSharedLibrary, observeLibrary } from './libraries.ts'
 import { mainGlobal, shimForApps } from './shim.ts'
 import { isTypeScript } from './typescript.ts'
 
@@ -142,6 +142,7 @@ class ModuleRegistry {
     const require = this.createRequire(filename, module)
     Object.assign(module, { require })
     evaluate.call(exports, this.createContext(module, []), exports, require, module, filename, path)
+    observeLibrary(filename, module.exports)
     module.loaded = true
   }
 

@@ -15,6 +15,7 @@ import {
 } from '../../../mvcc/transaction.ts'
 import { beginWriteTxn, endWriteTxn, type WriteTxn } from '../../../mvcc/write.ts'
 import { emitEvent } from '../../../shared/emit.ts'
+import { toValueField } from '../../../shared/store-events.ts'
 import { logEvent, logLine } from '../../logger.ts'
 import { profileOf } from '../../profile.ts'
 import { crashDuringApply } from '../fatal.ts'
@@ -50,6 +51,7 @@ export function commitWrite(replica: Replica, writing: WriteTxn, system: System)
       key: decodeUtf8(change.key),
       revision: backend.keys.revision,
       ...(change.lease !== NO_ID && { attachedTo: formatLeaseId(change.lease) }),
+      ...toValueField(change.isDelete ? null : change.value),
     })
   }
   grow(backend, size)
