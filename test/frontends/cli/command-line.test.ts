@@ -73,7 +73,7 @@ describe('without a command', () => {
     const version = await etcdsim('--version')
     const help = await etcdsim('--help')
 
-    expect(version).toEqual({ code: 0, out: expect.stringMatching(/^\d+\.\d+\.\d+\n$/), err: '' })
+    expect(version).toEqual({ code: 0, out: expect.stringMatching(/^\d+\.\d+\.\d+(-dev)?\n$/), err: '' })
     expect(help.code).toBe(0)
     expect(help.out).toMatchInlineSnapshot(`
       "Usage: etcdsim [options] [command]
@@ -98,8 +98,8 @@ describe('without a command', () => {
                                      shrink them
         playground [FILE]            open a scenario, a trace or a sandbox in the
                                      browser
-        inspect <VIEW> <FILE>        show the state, reachability, journal or trace of
-                                     a run
+        inspect <VIEW> <FILE>        show the state, reachability, journal, key
+                                     history or trace of a run
         validate <FILE...>           check user-data and scenario files for errors
 
       Connect real programs:

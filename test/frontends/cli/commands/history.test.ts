@@ -30,7 +30,7 @@ longTest.each(['0.4', '3.6'])(
     const file = write(version, KEY_STEPS)
     const { out: trace } = await etcdsim('inspect', 'trace', file)
     // The events of earlier releases have no value.
-    const older = trace.replace(/("kind":"(?:kv|store)\.changed".*),"value":"[^"]*"/g, '$1')
+    const older = trace.replace(/("kind":"(?:kv|store)\.changed".*),"value":"(?:\\.|[^"])*"/g, '$1')
 
     expect(older).not.toBe(trace)
     for (const one of [
