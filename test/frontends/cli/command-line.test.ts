@@ -73,7 +73,11 @@ describe('without a command', () => {
     const version = await etcdsim('--version')
     const help = await etcdsim('--help')
 
-    expect(version).toEqual({ code: 0, out: expect.stringMatching(/^\d+\.\d+\.\d+(-dev)?\n$/), err: '' })
+    expect(version).toEqual({
+      code: 0,
+      out: expect.stringMatching(/^\d+\.\d+\.\d+(-dev)?\n$/),
+      err: '',
+    })
     expect(help.code).toBe(0)
     expect(help.out).toMatchInlineSnapshot(`
       "Usage: etcdsim [options] [command]

@@ -116,11 +116,11 @@ test('world.always with assertions marks its write, and an assertion at the same
   }
 
   const marked = await readMarks((world) => {
-    world.always({ store: { a: null } })
+    world.always({ store: { a: null }, on: 'm1' })
     return world.advance('9s')
   })
   const unmarked = await readMarks(async (world) => {
-    await world.eventually({ store: { a: '1' } })
+    await world.eventually({ store: { a: '1' }, on: 'm1' })
     return false
   })
 
