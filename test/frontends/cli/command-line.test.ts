@@ -102,8 +102,8 @@ describe('without a command', () => {
                                      shrink them
         playground [FILE]            open a scenario, a trace or a sandbox in the
                                      browser
-        inspect <VIEW> <FILE>        show the state, reachability, journal or trace of
-                                     a run
+        inspect <VIEW> <FILE>        show the state, reachability, journal, key
+                                     history or trace of a run
         validate <FILE...>           check user-data and scenario files for errors
 
       Connect real programs:
