@@ -11,6 +11,7 @@ import { loadScenario } from '../../src/node.ts'
 import { requireInput } from '../support/required-input.ts'
 import { PAGE } from './browser.ts'
 import { OTHER_BROWSERS, PAGE_TIMEOUT_MS, type Tab } from './other-browsers.ts'
+import { saveLesson } from './saved-lesson.ts'
 
 /**
  * WebKitWebDriver does not report errors, so the page collects them itself. WebKit words every
@@ -28,10 +29,10 @@ const OVERFLOWING_TIMES = `[...document.querySelectorAll('.journal time')]
   .filter((time) => time.scrollWidth > time.clientWidth)
   .map((time) => time.textContent)`
 
-/** Copies the built page, with `COLLECT_ERRORS` before its own scripts. Returns the copy's URL. */
-function copyPage(folder: string): string {
+/** Copies a page, with `COLLECT_ERRORS` before its own scripts. Returns the copy's URL. */
+function copyPage(folder: string, page = PAGE): string {
   const file = join(folder, 'playground.html')
-  writeFileSync(file, readFileSync(new URL(PAGE), 'utf8').replace('<body>', `$&${COLLECT_ERRORS}`))
+  writeFileSync(file, readFileSync(new URL(page), 'utf8').replace('<body>', `$&${COLLECT_ERRORS}`))
   return pathToFileURL(file).href
 }
 
@@ -73,5 +74,40 @@ for (const browser of OTHER_BROWSERS.filter(requireInput)) {
     const spec = (await tab.evaluate('etcdsim.runSpec.value')) as RunSpec
     expect(spec).toMatchObject({ scenarioName: 'sandbox:3.6:3', steps: [{ crash: leader }] })
     expect(play(spec, readLibrary())).toHaveProperty('run.fingerprint', await shownFingerprint(tab))
+  }, 300_000)
+
+  test(`${browser.name} plays a what-if of a saved lesson, copies its link, and keeps an edit`, async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'etcdsim-'))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    const page = copyPage(folder, saveLesson(folder))
+    const tab = await browser.start(folder)
+    const click = async (name: string, then: string): Promise<void> => {
+      await tab.click(`//button[contains(., "${name}")]`)
+      await waitFor(tab, then)
+    }
+    const reload = async (then: string): Promise<void> => {
+      await tab.evaluate('window.isOld = true')
+      await tab.reload()
+      expect(await tab.evaluate('"isOld" in window')).toBe(false)
+      await waitFor(tab, then)
+    }
+
+    await tab.open(page)
+    await waitFor(tab, '//h1[contains(., "The leader loses power")]')
+    await tab.evaluate('etcdsim.seek(etcdsim.currentRun.value.playback.stops[1].last)')
+    await click('Both followers lose power first', '//*[@class="chip"]')
+    await click('Copy link', '//button[.="Copied"]')
+    await tab.click('//*[@id="tab-config"]')
+    await click('Show it now', '//textarea')
+    await tab.evaluate('document.querySelector("textarea").select()')
+    await tab.paste()
+    const typed = () => tab.evaluate('document.querySelector("textarea").value')
+    await expect.poll(typed).toMatch(/^file:.*#p=1&s=lesson&steps=.*followers/)
+    const link = await typed()
+
+    await expect.poll(() => tab.evaluate('location.hash')).toContain('v=config')
+    const fingerprint = await shownFingerprint(tab)
+    await reload('//textarea')
+    expect([await typed(), await shownFingerprint(tab)]).toEqual([link, fingerprint])
   }, 300_000)
 }

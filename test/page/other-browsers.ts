@@ -13,6 +13,9 @@ import { findProgram, VIEWPORT } from './browser.ts'
 /** The operations that both clients provide. */
 export interface Tab {
   open(url: string): Promise<unknown>
+  reload(): Promise<unknown>
+  /** Presses Ctrl-V. */
+  paste(): Promise<void>
   evaluate(expression: string): Promise<unknown>
   /** Waits for the element, and clicks it with the mouse. */
   click(xpath: string): Promise<void>
@@ -61,10 +64,19 @@ async function startFirefox(home: string): Promise<Tab> {
   page.setDefaultTimeout(PAGE_TIMEOUT_MS)
   return {
     open: (url) => page.goto(url),
+    reload: () => page.reload(),
+    async paste() {
+      await page.keyboard.down('Control')
+      await page.keyboard.press('v')
+      await page.keyboard.up('Control')
+    },
     evaluate: (expression) => page.evaluate(expression),
     click: (xpath) => page.locator(`xpath/${xpath}`).click(),
   }
 }
+
+/** WebDriver's code for the key. */
+const CONTROL = '\uE009'
 
 async function startWebKit(home: string): Promise<Tab> {
   // WebKitGTK has no headless mode. Xvfb chooses a free display, and prints its number when ready.
@@ -90,6 +102,8 @@ async function startWebKit(home: string): Promise<Tab> {
   await driver.manage().window().setRect(VIEWPORT)
   return {
     open: (url) => driver.get(url),
+    reload: () => driver.navigate().refresh(),
+    paste: () => driver.actions().keyDown(CONTROL).sendKeys('v').keyUp(CONTROL).perform(),
     evaluate: (expression) => driver.executeScript(`return ${expression}`),
     click: (xpath) => driver.findElement({ xpath }).click(),
   }

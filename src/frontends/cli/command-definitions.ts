@@ -111,6 +111,9 @@ const etcdVersionOption = (terminal: Terminal, description = 'etcd version to si
     return version
   })
 
+const versionOverrideOption = (terminal: Terminal): Option =>
+  etcdVersionOption(terminal, 'simulate this version instead of the one in the file')
+
 function defineFuzz({ program, terminal, setExitCode }: CommandContext): void {
   const command = program
     .command('fuzz')
@@ -284,6 +287,7 @@ function defineWalk({ program, terminal, setExitCode }: CommandContext): void {
       'add the complete report, the steps that decide the problem, and notes on documented versus actual behaviour',
     )
     .option('--without <STEP>', 'leave out one step, numbered from 1 in order of time')
+    .addOption(versionOverrideOption(terminal))
     .addOption(seedOption())
     .addOption(bugOption())
     .addOption(moduleOption())
@@ -331,6 +335,7 @@ function defineJournal({ program, terminal, setExitCode }: CommandContext): void
     .option('-t, --identifier <NAME>', 'filter by syslog identifier (repeatable)', collectValues)
     .option('--since <TIME>', 'start time: 7s, or "2014-08-10 00:00:07"', parseJournalTime)
     .option('--until <TIME>', 'end time, inclusive', parseJournalTime)
+    .addOption(versionOverrideOption(terminal))
     .addOption(seedOption())
     .addOption(bugOption())
     .action(async (file: string, fields: string[], options) => {
@@ -343,6 +348,7 @@ function defineState({ program, terminal, setExitCode }: CommandContext): void {
   addPointInTimeCommand(program, 'state')
     .description("show each member's leader, log, member list and keys at a given time")
     .showHelpAfterError(formatUsageHint(terminal, 'inspect state', 'leader-partition --at 21s'))
+    .addOption(versionOverrideOption(terminal))
     .action(async (file: string, options) => {
       const { stateCommand } = await import('./commands/state.ts')
       setExitCode(await stateCommand(file, options, terminal))
@@ -354,6 +360,7 @@ function defineReach({ program, terminal, setExitCode }: CommandContext): void {
     .description('show which machines can reach each advertised address, and why others cannot')
     .showHelpAfterError(formatUsageHint(terminal, 'inspect reach', 'leader-partition --at 20s'))
     .option('--port <PORT>', 'probe this port instead of the peer and client ports', parsePort)
+    .addOption(versionOverrideOption(terminal))
     .action(async (file: string, options) => {
       const { reachCommand } = await import('./commands/reach.ts')
       setExitCode(await reachCommand(file, options, terminal))
@@ -388,6 +395,7 @@ function defineTrace({ program, terminal, setExitCode }: CommandContext): void {
     .option('--from <TIME>', 'start at this virtual time, e.g. 7d', parseTime)
     .option('--to <TIME>', 'end at this virtual time, inclusive', parseTime)
     .option('--only <KIND>', "filter by event kind, e.g. 'raft.*' (repeatable)", collectValues)
+    .addOption(versionOverrideOption(terminal))
     .addOption(seedOption())
     .addOption(bugOption())
     .action(async (file: string, options) => {
@@ -431,7 +439,7 @@ function defineServe({ program, terminal, setExitCode }: CommandContext): void {
     .addOption(
       etcdVersionOption(
         terminal,
-        `etcd version without a scenario (default: ${DEFAULT_ETCD_VERSION})`,
+        `etcd version to simulate (default: the scenario's, or ${DEFAULT_ETCD_VERSION})`,
       ),
     )
     .addOption(
@@ -494,7 +502,7 @@ function defineExec({ program, terminal, setExitCode }: CommandContext): void {
     .addOption(
       etcdVersionOption(
         terminal,
-        `etcd version without a scenario (default: ${DEFAULT_ETCD_VERSION})`,
+        `etcd version to simulate (default: the scenario's, or ${DEFAULT_ETCD_VERSION})`,
       ),
     )
     .option(
@@ -509,7 +517,7 @@ function defineExec({ program, terminal, setExitCode }: CommandContext): void {
       ).conflicts([
         ...['scenario', 'runs', 'seed', 'seeds', 'bail', 'maxTime', 'shrinkTime', 'output'],
         ...['kind', 'exclude', 'maxFaults', 'after', 'within', 'maxDuration'],
-        ...['keepQuorum', 'permanent'],
+        ...['keepQuorum', 'permanent', 'etcdVersion'],
       ]),
     )
     .addOption(reporterOption())
@@ -539,6 +547,7 @@ function definePlayground({ program, terminal, setExitCode }: CommandContext): v
     .option('--port <PORT>', 'port on 127.0.0.1; 0 for any free port', parseListenPort, 7380)
     .option('--no-open', 'print the URL without opening a browser')
     .option('--save <FILE>', 'save the playground as a standalone HTML file')
+    .addOption(versionOverrideOption(terminal))
     .addOption(seedOption())
     .addOption(bugOption())
     .action(async (file: string | undefined, options) => {

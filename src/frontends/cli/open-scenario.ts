@@ -25,6 +25,7 @@ import type { Terminal } from './terminal.ts'
  *   scenario names an etcd patch release that is not simulated. The files that are read become inputs.
  * @param seed The seed that the scenario will run with. Default: its own.
  * @param extensions The bugs and invariants of the run. A generated scenario can depend on them.
+ * @param etcdVersion The version to simulate instead of the scenario's own.
  * @throws {SimError} CLI_NO_SCENARIO and all codes of `loadScenario`.
  */
 export async function openScenario(
@@ -32,10 +33,11 @@ export async function openScenario(
   terminal?: Terminal,
   seed?: string,
   extensions: Extensions = {},
+  etcdVersion?: EtcdVersion,
 ): Promise<Scenario> {
   const { scenario, warnings } = await loadResolvedFile(
     resolveScenarioFile(arg),
-    undefined,
+    etcdVersion,
     terminal?.files.addInput,
   )
   const notices = warnings.filter(({ code }) => code === 'SCENARIO_OTHER_RELEASE')

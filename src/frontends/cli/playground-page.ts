@@ -5,6 +5,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { throwIssue } from '../../base/errors.ts'
+import type { EtcdVersion } from '../../base/version.ts'
 import { IncludedFiles, readDocument } from '../../harness/files/load-scenario.ts'
 import { PACKAGE_FOLDER, PLAYGROUND_PAGE } from '../../harness/files/package.ts'
 import { parseScenario } from '../../harness/scenario/parse.ts'
@@ -51,11 +52,13 @@ export function readPage(use: 'serve' | 'save'): string {
 /**
  * Reads a scenario and the files that it references, and returns them with the scenario's seed.
  * Parsing the scenario here reports errors before a browser opens.
+ * @param etcdVersion The version for which the scenario must be valid. Default: its own.
  * @param onRead Receives the path of each of these files.
  * @throws {SimError} CLI_NO_SCENARIO and all codes of `loadScenario`.
  */
 export function readCustomScenario(
   arg: string,
+  etcdVersion?: EtcdVersion,
   onRead?: (path: string) => void,
 ): { custom: CustomScenario; seed: string } {
   const { path, displayName: file } = resolveScenarioFile(arg)
@@ -64,6 +67,7 @@ export function readCustomScenario(
   const files = new Map<string, string>()
   const { name, title, seed } = parseScenario(text, {
     file,
+    etcdVersion,
     read(other) {
       const content = included.read(other)
       if (content !== undefined) files.set(other, content)

@@ -1,18 +1,18 @@
 import { throwIssue } from '../../base/errors.ts'
 import { formatDuration } from '../../base/text/duration.ts'
+import { shellQuote } from '../../base/text/shell-quote.ts'
 import type { SimTime } from '../../base/time.ts'
 import { Simulation } from '../../harness/engine/simulation.ts'
+import { formatRunOptions } from '../../harness/run/run.ts'
 import { findBugs } from '../../world/bugs/registry.ts'
 import { openScenario } from './open-scenario.ts'
-import { loadTraceFile } from './saved-trace.ts'
+import { loadTraceFile, type RunOverrides } from './saved-trace.ts'
 import type { Terminal } from './terminal.ts'
 
 /** Options that select a run and a point in its virtual time. */
-export interface RunUntilOptions {
+export interface RunUntilOptions extends RunOverrides {
   /** Default: the end of the scenario. */
   readonly at?: SimTime
-  readonly seed?: string
-  readonly bug?: readonly string[]
 }
 
 /**
@@ -28,7 +28,7 @@ export async function runScenarioUntil(
   const { bug: bugs = [] } = options
   findBugs(bugs)
   rejectTraceFile(file)
-  const scenario = await openScenario(file, terminal, options.seed, { bugs })
+  const scenario = await openScenario(file, terminal, options.seed, { bugs }, options.etcdVersion)
   const { at = scenario.endsAt } = options
   requireWithinRun('--at', at, scenario.name, scenario.endsAt)
   const simulation = Simulation.start(scenario, {
@@ -55,9 +55,13 @@ export function requireWithinRun(option: string, at: SimTime, name: string, ends
 function rejectTraceFile(file: string): void {
   const saved = loadTraceFile(file, {})
   if (saved === undefined) return
+  const { scenario, seed, bugs } = saved
   throwIssue({
     code: 'CLI_SCENARIO_REQUIRED',
     message: `"${file}" is a trace file, which records events but not the state of each machine.`,
-    hint: `Pass its scenario instead: ${saved.scenario.file} with \`--seed ${saved.seed}\`.`,
+    hint:
+      scenario.file === null
+        ? `It names no scenario file. To see its machines, run \`etcdsim playground ${shellQuote(file)}\`.`
+        : `Pass its scenario instead: ${scenario.file} with \`${formatRunOptions(scenario, seed, bugs)}\`.`,
   })
 }

@@ -1,32 +1,35 @@
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { errorMessage, throwIssue } from '../../base/errors.ts'
+import type { EtcdVersion } from '../../base/version.ts'
 import type { Run } from '../../harness/run/run.ts'
 import { parseSavedRun } from '../../harness/run/saved-run.ts'
 import { findEditedPart } from '../../world/trace/ndjson.ts'
 import { pathKind } from './path-kind.ts'
 
+/** The options that select one run of a scenario. */
 export interface RunOverrides {
   readonly seed?: string
   readonly bug?: readonly string[]
   readonly module?: string
+  readonly etcdVersion?: EtcdVersion
 }
 
 /**
  * Loads a run from a trace file written by `--trace`, optionally gzipped. Returns undefined if
  * `path` is not a trace file.
- * @throws {SimError} CLI_TRACE_OPTION_CONFLICT if a seed, bug or module is given; the codes of `readTrace`.
+ * @throws {SimError} CLI_TRACE_OPTION_CONFLICT if any override is given; the codes of `readTrace`.
  */
 export function loadTraceFile(
   path: string,
-  { seed, bug = [], module }: RunOverrides,
+  { seed, bug = [], module, etcdVersion }: RunOverrides,
 ): Run | undefined {
   if (!isTraceFile(path)) return undefined
-  if (seed !== undefined || bug.length > 0 || module !== undefined) {
+  if ((seed ?? bug[0] ?? module ?? etcdVersion) !== undefined) {
     throwIssue({
       code: 'CLI_TRACE_OPTION_CONFLICT',
-      message: `"${path}" is a trace of a finished run, so its seed and injected bugs cannot be changed.`,
-      hint: 'Remove --seed, --bug and --module, or pass the scenario instead.',
+      message: `"${path}" is a trace of a finished run, so its seed, version and injected bugs cannot be changed.`,
+      hint: 'Remove --seed, --etcd-version, --bug and --module, or pass the scenario instead.',
     })
   }
   return parseSavedRun(readNdjsonFile(path), path)

@@ -99,6 +99,12 @@ function describeStep(step: UntimedStep): string | undefined {
   return undefined
 }
 
+/** Formats the steps as the key `steps` of a scenario file, in which time passes without a step. */
+export function formatStepsKey(steps: readonly AddedStep[], endsAt: SimTime): string {
+  const items = steps.filter((step) => !isWait(step)).map((step) => `\n  - ${JSON.stringify(step)}`)
+  return `steps:${items.join('') || ' []'}\n# duration: ${formatDuration(endsAt)}\n`
+}
+
 /** Formats an object in the flow style of YAML, without its braces or any quotes. */
 const formatFields = (fields: object): string =>
   Object.entries(fields)

@@ -1,6 +1,6 @@
 import { SimError } from '../../base/errors.ts'
 import { parseSavedRun, type SavedRun } from '../../harness/run/saved-run.ts'
-import { parseScenario } from '../../harness/scenario/parse.ts'
+import { type ParseOptions, parseScenario } from '../../harness/scenario/parse.ts'
 import { MIN_RUN_AFTER_STEP_US, withAddedStep } from '../../harness/scenario/parse-steps.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { decodeDocument, encodeDocument } from '../../harness/scenario/serialize/companion-files.ts'
@@ -56,10 +56,11 @@ let lastGenerated:
   | { readonly key: string; readonly scenario: Scenario; readonly yaml: string }
   | undefined
 
-function generate({ scenarioName, seed = '1', bugs = [] }: RunSpec) {
-  const options = parseFuzzName(scenarioName)
-  if (options === undefined) return undefined
-  const key = JSON.stringify([scenarioName, seed, bugs])
+function generate({ scenarioName, seed = '1', bugs = [], etcdVersion }: RunSpec) {
+  const named = parseFuzzName(scenarioName)
+  if (named === undefined) return undefined
+  const options = { ...named, etcdVersion: etcdVersion ?? named.etcdVersion }
+  const key = JSON.stringify([options, seed, bugs])
   if (lastGenerated?.key !== key) {
     const { run, document } = generateCases(options, seed, { extensions: { bugs } }).run()
     lastGenerated = { key, scenario: run.scenario, yaml: formatDocument(document).yaml }
@@ -68,7 +69,7 @@ function generate({ scenarioName, seed = '1', bugs = [] }: RunSpec) {
 }
 
 /**
- * Parses or generates the scenario, and adds the user's seed, bugs and steps to it.
+ * Parses or generates the scenario, and adds the user's options and steps to it.
  *
  * @throws {SimError} BUG_UNKNOWN, and all codes of `parseScenario` and `parseStepsText`.
  */
@@ -76,12 +77,21 @@ export function buildScenario(spec: RunSpec, library: ScenarioLibrary): Scenario
   const { edits, bugs = [] } = spec
   findBugs(bugs)
   const base =
-    (SCENARIO_FILE in edits ? undefined : generate(spec)?.scenario) ?? parse(spec, library)
+    (SCENARIO_FILE in edits ? undefined : generate(spec)?.scenario) ??
+    parseScenario(readScenarioText(spec, library), toParseOptions(spec, library))
   const seed = spec.seed ?? base.seed
-  return withSteps({ ...base, seed, bugs: [...new Set([...base.bugs, ...bugs])] }, spec.steps)
+  const scenario = {
+    ...base,
+    seed,
+    bugs: [...new Set([...base.bugs, ...bugs])],
+    ...(spec.strict && { isStrict: true }),
+    ...(spec.failOnKnownBugs && { needs: { ...base.needs, 'fail-on-known-bugs': true } }),
+  }
+  return withSteps(scenario, spec.steps)
 }
 
-function parse(spec: RunSpec, library: ScenarioLibrary): Scenario {
+/** Returns how to parse the scenario file of a spec, and to read the files that it includes. */
+export function toParseOptions(spec: RunSpec, library: ScenarioLibrary): Required<ParseOptions> {
   const saved = readSavedRun(spec)
   const read = (path: string): string | undefined => {
     const bytes = saved?.replay.files.get(path)
@@ -92,7 +102,7 @@ function parse(spec: RunSpec, library: ScenarioLibrary): Scenario {
     return text === undefined ? undefined : encodeDocument(text)
   }
   const file = spec.file ?? spec.scenarioName
-  return parseScenario(readScenarioText(spec, library), { file, read, readBytes })
+  return { file, read, readBytes, etcdVersion: spec.etcdVersion }
 }
 
 /**

@@ -57,6 +57,8 @@ export interface ReportedFailure {
   readonly fingerprint: string
   /** The URL fragment that opens the run, or null if the page cannot show the failure. */
   readonly link: string | null
+  /** Why there is no link, as the end of a sentence. */
+  readonly obstacle?: string
 }
 
 /** The Open Graph tags of the playground and the documentation site. An image would need their address. */

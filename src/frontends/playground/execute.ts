@@ -4,15 +4,16 @@ import { unlessInvalid } from '../../base/errors.ts'
 import { hours } from '../../base/time.ts'
 import { Simulation } from '../../harness/engine/simulation.ts'
 import { requireNeeds } from '../../harness/run/needs.ts'
-import { evaluateRun, type Run } from '../../harness/run/run.ts'
+import { checkWhatIfs, evaluateRun, type Run } from '../../harness/run/run.ts'
 import type { SavedRun } from '../../harness/run/saved-run.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
-import { toVerdict } from '../../harness/verdict/verdict.ts'
+import { decideVerdict, toVerdict } from '../../harness/verdict/verdict.ts'
 import { createRunPlayback } from '../../harness/view/playback.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import { isWait, isWeekSkip, timeOf, WEEK_US } from './added-step.ts'
 import { buildScenario, readSavedRun } from './build-scenario.ts'
-import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
+import { SCENARIO_FILE } from './documents.ts'
+import { hasOptions, isAsWritten, type RunSpec, type ScenarioLibrary } from './run-spec.ts'
 import { sandboxOf } from './sandbox.ts'
 import { findSettledTime } from './sandbox-playback.ts'
 
@@ -36,8 +37,7 @@ export interface Execution {
  * @throws {SimError} all codes of `buildScenario` and `readSavedRun`.
  */
 export function execute(spec: RunSpec, library: ScenarioLibrary, observesRaft = false): Execution {
-  const { steps, edits, seed } = spec
-  const isChanged = steps.length > 0 || seed !== undefined || Object.keys(edits).length > 0
+  const isChanged = !isAsWritten(spec) || Object.keys(spec.edits).length > 0
   const saved = isChanged ? undefined : readSavedRun(spec)
   const run = (): Execution => simulate(planScenario(spec, library), spec, observesRaft)
   if (saved === undefined) return run()
@@ -90,17 +90,20 @@ function planScenario(spec: RunSpec, library: ScenarioLibrary): Scenario {
 }
 
 function simulate(scenario: Scenario, spec: RunSpec, observesRaft: boolean): Execution {
-  const simulation = Simulation.start(scenario)
+  const { failOnKnownBugs = false } = spec
+  const simulation = Simulation.start(scenario, { failOnKnownBugs })
   // A saved trace already has its verdict, so opening it needs no property or bug in code.
-  if (spec.trace === undefined) requireNeeds(simulation.scenario, {})
+  if (spec.trace === undefined) requireNeeds(simulation.scenario, { failOnKnownBugs })
   const { endsAt, machines, endsWithWorkload = false } = simulation.scenario
   if (observesRaft) simulation.observeScenes()
   if (observesRaft && machines.length <= MAX_OBSERVED_MACHINES) simulation.observeRaft()
   const isShort = endsAt <= SHORT_US || endsWithWorkload
-  const run = evaluateRun(
-    simulation,
-    isShort ? simulation.runToEnd() : runInSlices(simulation, spec),
-  )
+  const end = isShort ? simulation.runToEnd() : runInSlices(simulation, spec)
+  // A built-in lesson has no verdict, and a trace has its own.
+  const hasVerdict = spec.file !== undefined || SCENARIO_FILE in spec.edits || hasOptions(spec)
+  const checksWhatIfs = hasVerdict && spec.trace === undefined && spec.steps.length === 0
+  const otherFailures = checksWhatIfs ? checkWhatIfs(simulation) : []
+  const run = evaluateRun(simulation, end, decideVerdict(simulation, { end, otherFailures }))
   return {
     run: spec.steps.length === 0 ? run : withoutBrokenNarration(run),
     simulation,

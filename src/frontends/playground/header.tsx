@@ -3,6 +3,7 @@ import { useEffect, useRef } from 'preact/hooks'
 import { isSameJson } from '../../base/json.ts'
 import { COURSE, findLessonNumber, findVersionCounterpart } from '../../harness/scenario/lessons.ts'
 import { type AddedStep, formatStep, isCommand, timeOf } from './added-step.ts'
+import { copyText } from './clipboard.ts'
 import { GUIDE_PATH } from './embedded.ts'
 import { rerunWithSeed, switchScenario, undoCommands, undoStep } from './player/player.ts'
 import { Verdict } from './report/failure-view.tsx'
@@ -13,14 +14,15 @@ import { leaveViewpoint, viewpoint } from './stage/machine-view.ts'
 import { Inspector } from './stage/raft/inspector.tsx'
 import {
   baselineRun,
+  builtInName,
   currentFrame,
   currentRun,
   dockChoice,
   findScenario,
   formatTime,
+  hasOwnFiles,
   isDockCollapsed,
   isDockOpen,
-  isEdited,
   isInCourse,
   loadingScenario,
   openDialog,
@@ -36,8 +38,8 @@ const isCopied = signal(false)
 
 /** Copies a link to the current view to the clipboard. */
 export async function copyLink(): Promise<void> {
-  await navigator.clipboard.writeText(currentUrl())
-  isCopied.value = true
+  if (hasOwnFiles.value) return
+  isCopied.value = await copyText(currentUrl())
   setTimeout(() => (isCopied.value = false), 1600)
 }
 
@@ -53,8 +55,9 @@ export function Header() {
   // The sandbox panel already lists the history, so a sandbox gets an undo chip only for its last
   // step.
   const isSandbox = sandbox.value !== undefined
-  const lesson = findLessonNumber(loading ?? runSpec.value.scenarioName)
-  const typed = isSandbox ? 0 : steps.filter(isCommand).length
+  const lesson = findLessonNumber(loading ?? builtInName.value)
+  const isTyped = (step: AddedStep) => isCommand(step) && currentRun.value.reason === null
+  const typed = isSandbox ? 0 : steps.filter(isTyped).length
   return (
     <header class="header">
       <span class="brand">etcdsim</span>
@@ -82,7 +85,7 @@ export function Header() {
         )}
         {steps.map(
           (step, position) =>
-            (isSandbox ? position === steps.length - 1 : !isCommand(step)) && (
+            (isSandbox ? position === steps.length - 1 : !isTyped(step)) && (
               <Chip
                 key={JSON.stringify(step)}
                 {...describeChip(step)}
@@ -163,7 +166,7 @@ function Chip({ label, at, isShort, onUndo }: ChipProps) {
 /** Actions on the whole run. They appear in the header, or in the More dialog on phones. */
 function Actions({ help }: { help: string }) {
   const { etcdVersion } = currentRun.value
-  const counterpart = findScenario(findVersionCounterpart(runSpec.value.scenarioName))
+  const counterpart = findScenario(findVersionCounterpart(builtInName.value))
   const switchVersion = (name: string): void => {
     openDialog.value = null
     void switchScenario(name)
@@ -180,7 +183,7 @@ function Actions({ help }: { help: string }) {
           Open {counterpart.etcdVersion} variant
         </button>
       )}
-      {!isEdited.value && (
+      {!hasOwnFiles.value && (
         <button type="button" onClick={() => void copyLink()}>
           {isCopied.value ? 'Copied' : 'Copy link'}
         </button>

@@ -11,18 +11,21 @@
 // (`report.tsx`) to the page: `embedded.ts`.
 //
 // `state.ts` holds the UI state as signals, `player.ts` has the operations on it, and
-// `url-state.ts` mirrors it in the URL. The page consists of `header.tsx`, `stage.tsx` (the cluster
+// `url-state.ts` mirrors it in the URL, as a `Link` (`link.ts`) that refers to the user's files in
+// `storage.ts`. `choose-page.ts` decides between captions and a report. The page consists of `header.tsx`, `stage.tsx` (the cluster
 // view, or the Raft view in `raft/`), `captions.tsx`, `timeline.tsx` and the side panel in `dock/`.
 // The lesson `two-worlds` has its own layout: `two-worlds.tsx`.
 
 import { effect } from '@preact/signals'
 import { render } from 'preact'
+import { isDeepEqual } from '../../base/deep-equal.ts'
 import { SimError } from '../../base/errors.ts'
 import { Dock, visibleTabs } from './dock/dock.tsx'
 import { JournalText } from './dock/journal-text.tsx'
 import { SandboxOpener } from './dock/sandbox-panel.tsx'
 import { Dialogs, Header } from './header.tsx'
 import { installFocusRecovery } from './keep-focus.ts'
+import { type Link, parseLink } from './link.ts'
 import { confirmLoaded, installFileDrop, reject } from './open-file.tsx'
 import type { PlaygroundRun } from './play.ts'
 import { CaptionBar } from './player/captions.tsx'
@@ -30,9 +33,10 @@ import { load, seek, toggleViewpoint, warmUpWorker } from './player/player.ts'
 import { installShortcuts } from './player/shortcuts.ts'
 import { Slider, Timeline } from './player/timeline.tsx'
 import { showInitialView } from './report/failures.ts'
-import { isReportShown, ReportPage } from './report/report.tsx'
+import { ReportPage } from './report/report.tsx'
+import type { RunSpec } from './run-spec.ts'
 import { MachineMenu } from './stage/machine-menu.tsx'
-import { leaveViewpoint, viewpoint } from './stage/machine-view.ts'
+import { leaveViewpoint } from './stage/machine-view.ts'
 import { chosenView } from './stage/raft/state.ts'
 import { Stage } from './stage/stage.tsx'
 import {
@@ -40,7 +44,7 @@ import {
   baselineRun,
   currentRun,
   cursor,
-  departureStep,
+  departures,
   embedded,
   focusedMachine,
   formatTimestamp,
@@ -49,6 +53,7 @@ import {
   isDockOpen,
   isInCourse,
   isPlaying,
+  isReportShown,
   journalSoFar,
   loadingScenario,
   machineMenu,
@@ -57,9 +62,10 @@ import {
   sandbox,
   selectedMachine,
   violations,
+  worldsChoice,
 } from './state.ts'
 import { isTwoWorlds, TwoWorldsLesson } from './two-worlds.tsx'
-import { addHistoryEntry, parseUrlState, type UrlState, updateAddressBar } from './url-state.ts'
+import { formatCurrentLink, resolveLink, updateAddressBar } from './url-state.ts'
 
 function Page() {
   if (isReportShown.value && embedded.report !== undefined)
@@ -112,9 +118,10 @@ function CurrentJournalLine() {
  * Parses a URL fragment or, if it is empty, the initial fragment embedded in the page. Reports a
  * damaged link.
  */
-function parseStart(hash: string): UrlState | undefined {
+function parseStart(hash: string): { link: Link; spec: RunSpec } | undefined {
   try {
-    return parseUrlState(hash.length > 1 ? hash : embedded.start)
+    const link = parseLink(hash.length > 1 ? hash : embedded.start)
+    return link && { link, spec: resolveLink(link) }
   } catch (thrown) {
     if (!(thrown instanceof SimError)) throw thrown
     reject('the link', thrown.issues)
@@ -124,52 +131,44 @@ function parseStart(hash: string): UrlState | undefined {
 
 /** Applies a URL fragment. Returns true if that started loading a run. */
 function open(hash: string): boolean {
-  const urlState = parseStart(hash)
-  isReportShown.value = urlState === undefined && embedded.report !== undefined
-  if (urlState === undefined) return false
-  const { scenarioName, seed, steps, file, bugs } = urlState.runSpec
-  const { value: now } = runSpec
+  const start = parseStart(hash)
+  isReportShown.value = start === undefined && embedded.report !== undefined
+  if (start === undefined) return false
+  const { link, spec } = start
+  const { seq = 0, offset = 0 } = link.position ?? {}
+  const at = (loaded: PlaygroundRun): number => frameIndexOf(loaded.playback.frames, seq) + offset
   const isShown =
-    loadingScenario.value === null &&
-    scenarioName === now.scenarioName &&
-    seed === now.seed &&
-    file === now.file &&
-    bugs === now.bugs &&
-    steps.length + now.steps.length === 0
-  const at = (loaded: PlaygroundRun): number =>
-    frameIndexOf(loaded.playback.frames, urlState.seq) + urlState.offset
+    loadingScenario.value === null && !isBusy.value && isDeepEqual(spec, runSpec.value)
   if (isShown) {
     leaveViewpoint()
+    departures.value = link.departures ?? []
+    worldsChoice.value = link.choice
     seek(at(currentRun.value))
-    void restoreSelection(urlState)
+    void restoreSelection(link)
   } else {
-    void load(urlState.runSpec, at).then(() => {
-      if (confirmLoaded(urlState.runSpec)) void restoreSelection(urlState)
+    void load(spec, at, link).then(() => {
+      if (confirmLoaded(spec)) void restoreSelection(link)
     })
   }
   return !isShown
 }
 
 /** Restores the tab, the selected machine and the viewpoint from the URL, ignoring unknown names. */
-async function restoreSelection(urlState: UrlState): Promise<void> {
-  if (urlState.seq === 0) showInitialView()
-  chosenView.value = urlState.view
-  departureStep.value = urlState.departureStep
-  const shown = visibleTabs().find((name) => name === urlState.tab)
+async function restoreSelection(link: Link): Promise<void> {
+  if (link.position === undefined) showInitialView()
+  chosenView.value = link.view ?? null
+  const shown = visibleTabs().find((name) => name === link.tab)
   if (shown !== undefined) activeTab.value = shown
-  const known = (name: string | null): string | null =>
+  const known = (name: string | undefined): string | null =>
     currentRun.value.machines.find((machine) => machine.name === name)?.name ?? null
-  const viewpointMachine = known(urlState.viewpointMachine)
+  const viewpointMachine = known(link.viewpointMachine)
   if (viewpointMachine !== null) await toggleViewpoint(viewpointMachine)
-  selectedMachine.value = known(urlState.selectedMachine) ?? viewpointMachine
+  selectedMachine.value = known(link.selectedMachine) ?? viewpointMachine
 }
 
-// Hide the run that is built into the page if the URL requests another scenario, or adds steps.
-const requested = parseStart(location.hash)?.runSpec
-if (
-  requested &&
-  (requested.scenarioName !== runSpec.value.scenarioName || requested.steps.length > 0)
-)
+// Hide the run that is built into the page if the URL requests another one.
+const requested = parseStart(location.hash)?.spec
+if (requested && !isDeepEqual(requested, runSpec.value))
   loadingScenario.value = requested.scenarioName
 const app = document.getElementById('app')
 if (app !== null) render(<Page />, app)
@@ -195,14 +194,14 @@ addEventListener('DOMContentLoaded', () => {
   }
   // The page may have rewritten the address by the time that it handles this event.
   addEventListener('hashchange', ({ newURL }) => open(new URL(newURL).hash))
-  loadingScenario.subscribe(addHistoryEntry)
   let timer = 0
   effect(() => {
-    void [cursor.value, runSpec.value, activeTab.value, selectedMachine.value, viewpoint.value]
-    void chosenView.value
     clearTimeout(timer)
-    if (!isReportShown.value && loadingScenario.value === null)
-      timer = window.setTimeout(updateAddressBar, 200)
+    // While a run loads, the address may be the one that has asked for it.
+    if (isBusy.value || isReportShown.value) return
+    // The effect depends on every signal that a link describes.
+    formatCurrentLink()
+    timer = window.setTimeout(updateAddressBar, 200)
   })
 })
 // Exposed for the browser tests and for debugging in the console.

@@ -2,7 +2,7 @@ import { signal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
 import type { Issue } from '../../base/errors.ts'
 import { ADDED_STEPS_LABEL } from './added-step.ts'
-import { SCENARIO_FILE, scenarioNameOf } from './documents.ts'
+import { SCENARIO_FILE } from './documents.ts'
 import { load } from './player/player.ts'
 import { showInitialView } from './report/failures.ts'
 import type { RunSpec } from './run-spec.ts'
@@ -39,7 +39,6 @@ export function reject(name: string, problems: readonly Problem[]): void {
 export async function openRun(spec: RunSpec): Promise<boolean> {
   await load(spec)
   if (!confirmLoaded(spec)) return false
-  // Leave the Config tab, whose editor would still show the previous text.
   if (activeTab.value === 'config') activeTab.value = 'journal'
   showInitialView()
   return true
@@ -64,7 +63,7 @@ async function openFile(file: File): Promise<boolean> {
   }
   const isTrace = /\.ndjson(\.gz)?$/.test(name) || text.startsWith('{"kind":"etcdsim-trace"')
   const content = isTrace ? { edits: {}, trace: text } : { edits: { [SCENARIO_FILE]: text } }
-  return openRun({ scenarioName: scenarioNameOf(name), file: name, steps: [], ...content })
+  return openRun({ scenarioName: name, file: name, steps: [], ...content })
 }
 
 /**

@@ -1,6 +1,7 @@
 import {
   collectOutcomes,
   hasSucceeded,
+  keysRouteOf,
   REQUEST_EVENT_KINDS,
   type RequestOutcome,
   readOutput,
@@ -45,7 +46,7 @@ export function withObservedAssertions(scenario: Scenario): Scenario {
     if (outcome === undefined || outcome.endedAt === null) continue
     add(Math.min(endsAt, toWholeSeconds(outcome.endedAt)), [observeResponse(outcome)])
   }
-  const keys = listKeys(simulation)
+  const keys = listKeys(simulation, outcomes.values())
   for (const { machine } of simulation.members())
     add(endsAt, observeKeys(simulation, machine, keys))
   const violated = new Set(simulation.violations().map(({ invariant }) => invariant))
@@ -101,12 +102,24 @@ function observeResponse(outcome: RequestOutcome): Assertion {
     : { kind: 'response', id: action.id, status, body: text, failure }
 }
 
-/** Lists the v3 keys that any member has ever stored, and the top-level v2 keys. */
-function listKeys(simulation: Simulation): readonly string[] {
-  const keys = simulation
-    .members()
-    .flatMap(({ view }) => view.changes?.().map(({ key }) => key) ?? view.childrenOf('/'))
-  return [...new Set(keys)].map((key) => decodeUtf8(key))
+/** Lists the keys that a request has named, since its write may be lost, and those of the members. */
+function listKeys(simulation: Simulation, outcomes: Iterable<RequestOutcome>): readonly string[] {
+  const stored = simulation.members().flatMap(({ view }) => {
+    const listBelow = (key: string): readonly string[] =>
+      view.childrenOf(key).flatMap((child) => [child, ...listBelow(child)])
+    return view.changes?.().map(({ key }) => key) ?? listBelow('/')
+  })
+  const named = [...outcomes].flatMap(({ action }) => findKey(action) ?? [])
+  return [...new Set([...stored.map((key) => decodeUtf8(key)), ...named])]
+}
+
+function findKey(action: RequestOutcome['action']): string | undefined {
+  if (action.kind !== 'etcdctl') {
+    const key = keysRouteOf(action)?.key
+    return key && decodeUtf8(key)
+  }
+  const [command, key] = action.args.filter((arg) => !arg.startsWith('-'))
+  return action.keyRequest?.key ?? (command === 'put' ? key : undefined)
 }
 
 const observeKeys = (simulation: Simulation, on: string, keys: readonly string[]) =>

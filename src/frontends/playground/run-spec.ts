@@ -1,3 +1,4 @@
+import type { EtcdVersion } from '../../base/version.ts'
 import type { AddedStep } from './added-step.ts'
 
 /** The built-in scenarios by name, and the files that they reference by path. */
@@ -8,20 +9,60 @@ export interface ScenarioLibrary {
   readonly version: string
 }
 
-/** The inputs that determine a run. */
-export interface RunSpec {
-  /** Name of a built-in or generated scenario, or of a custom one that is in `edits` or `trace`. */
-  readonly scenarioName: string
-  /** The path of a custom scenario or trace, for messages. Default: `scenarioName`. */
+/** The options of `etcdsim run` that select a run of a scenario, or change its verdict. */
+export interface RunOptions {
+  /** Default: the scenario's seed. */
+  readonly seed?: string
+  /** Bugs to inject in addition to the scenario's. */
+  readonly bugs?: readonly string[]
+  /** Default: the scenario's version. */
+  readonly etcdVersion?: EtcdVersion | undefined
+  readonly strict?: boolean | undefined
+  readonly failOnKnownBugs?: boolean | undefined
+}
+
+/** The texts from which a run is made. They may hold secrets, so no link has them. */
+export interface RunFiles {
+  /** The path of a custom scenario or trace. Absent for a built-in or generated scenario. */
   readonly file?: string
   /** The text of a trace file. */
   readonly trace?: string
-  /** Bugs to inject in addition to the scenario's. */
-  readonly bugs?: readonly string[]
-  /** Default: the scenario's seed. */
-  readonly seed?: string
+  /** Contents of custom or edited files, keyed by `SCENARIO_FILE` or by the path of a referenced file. */
+  readonly edits: Readonly<Record<string, string>>
+  /** Set once the editor has changed one of them, so that `file` no longer gives this run. */
+  readonly isEdited?: true
+}
+
+/** The inputs that determine a run and its verdict. */
+export interface RunSpec extends RunOptions, RunFiles {
+  /** Name of a built-in or generated scenario, or of a custom one that is in `edits` or `trace`. */
+  readonly scenarioName: string
   /** The steps that the user has added, sorted by time. */
   readonly steps: readonly AddedStep[]
-  /** Contents of edited files, keyed by `SCENARIO_FILE` or by the path of a referenced file. */
-  readonly edits: Readonly<Record<string, string>>
 }
+
+export const filesOf = ({ file, trace, edits, isEdited }: RunSpec): RunFiles => ({
+  edits,
+  ...(file !== undefined && { file }),
+  ...(trace !== undefined && { trace }),
+  ...(isEdited && { isEdited }),
+})
+
+/** Whether a run has an option other than its seed. */
+export const hasOptions = ({ bugs = [], etcdVersion, strict, failOnKnownBugs }: RunOptions) =>
+  Boolean(bugs.length > 0 || etcdVersion || strict || failOnKnownBugs)
+
+/** Whether the files alone determine a run. */
+export const isAsWritten = (spec: RunSpec): boolean =>
+  spec.steps.length === 0 && spec.seed === undefined && !hasOptions(spec)
+
+/** Returns the name of a built-in or generated scenario, and '' for a user's file of any name. */
+export const builtInNameOf = ({ scenarioName, file }: RunSpec): string =>
+  file === undefined ? scenarioName : ''
+
+/** Returns the spec with new texts from the editor. */
+export const withEdits = (spec: RunSpec, edits: RunFiles['edits']): RunSpec => ({
+  ...spec,
+  edits: { ...spec.edits, ...edits },
+  isEdited: true,
+})

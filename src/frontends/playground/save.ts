@@ -1,14 +1,19 @@
 import { renderAsciicast } from '../../analysis/render/walk/asciicast.ts'
 import type { Run } from '../../harness/run/run.ts'
+import { type ParseOptions, parseScenario } from '../../harness/scenario/parse.ts'
+import { encodeDocument } from '../../harness/scenario/serialize/companion-files.ts'
 import {
   type SerializedScenario,
   serializeScenario,
 } from '../../harness/scenario/serialize/serialize.ts'
 import { serializeTrace } from '../../harness/view/trace.ts'
 import { renderWalkthroughSections } from '../../harness/view/walk.ts'
+import { toParseOptions } from './build-scenario.ts'
+import { SCENARIO_FILE } from './documents.ts'
 import { execute } from './execute.ts'
 import { withObservedAssertions } from './regression.ts'
-import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
+import { isOnlyInPage } from './report/result.ts'
+import { isAsWritten, type RunSpec, type ScenarioLibrary } from './run-spec.ts'
 import { sandboxOf } from './sandbox.ts'
 
 /** A scenario file, a trace as printed by `etcdsim inspect trace`, or an asciinema recording. */
@@ -35,6 +40,8 @@ export function exportRun(
   library: ScenarioLibrary,
   format: ExportFormat,
 ): ExportedRun {
+  const written = format === 'yaml' ? exportAsWritten(spec, library) : undefined
+  if (written !== undefined) return written
   const { run, saved, isTruncated } = execute(spec, library)
   if (format === 'yaml') {
     const isObservable = sandboxOf(spec) !== undefined && !isTruncated
@@ -44,9 +51,28 @@ export function exportRun(
     return { text: yaml, files }
   }
   if (format === 'ndjson' && saved !== null) return { text: spec.trace ?? '', files: new Map() }
+  // A trace must not name a file that gives another run.
+  const traced = isOnlyInPage(spec) ? { ...run, scenario: { ...run.scenario, file: null } } : run
   const lines =
-    format === 'cast' ? renderRecording(run) : serializeTrace(run, { version: library.version })
+    format === 'cast' ? renderRecording(run) : serializeTrace(traced, { version: library.version })
   return { text: `${[...lines].join('\n')}\n`, files: new Map() }
+}
+
+/**
+ * Returns the user's own text, with its comments, if that is the whole run. A download cannot have a
+ * folder, so every included file must be beside the scenario.
+ */
+function exportAsWritten(spec: RunSpec, library: ScenarioLibrary): ExportedRun | undefined {
+  const text = spec.edits[SCENARIO_FILE]
+  if (text === undefined || !isAsWritten(spec) || sandboxOf(spec) !== undefined) return undefined
+  const options = toParseOptions(spec, library)
+  const files = new Map<string, string>()
+  const keep = (read: ParseOptions['read']) => (path: string) => {
+    files.set(path, encodeDocument(options.read(path) ?? ''))
+    return read(path)
+  }
+  parseScenario(text, { ...options, read: keep(options.read), readBytes: keep(options.readBytes) })
+  return [...files.keys()].some((path) => /[\\/]/.test(path)) ? undefined : { text, files }
 }
 
 function renderRecording(run: Run): Iterable<string> {

@@ -6,10 +6,11 @@ import { findNextScenario, TWO_WORLDS } from '../../harness/scenario/lessons.ts'
 import type { WorldState, WorldsStep } from '../../harness/view/two-worlds.ts'
 import type { PlaygroundRun } from './play.ts'
 import type { TwoWorldsRun, WorldPicture } from './play-two-worlds.ts'
+import { once } from './player/captions.tsx'
 import { load, nextStep, previousStep, seek } from './player/player.ts'
 import { useSize } from './size.ts'
 import { ClusterPicture } from './stage/stage.tsx'
-import { cursor, defaultRunSpec, formatTime } from './state.ts'
+import { cursor, defaultRunSpec, formatTime, worldsChoice } from './state.ts'
 
 type View = WorldsStep<WorldPicture>['view']
 
@@ -22,16 +23,15 @@ export const isTwoWorlds = (run: PlaygroundRun): run is TwoWorldsRun => 'twoWorl
 
 export function TwoWorldsLesson({ run }: { run: TwoWorldsRun }) {
   const { steps, question, choices, takeaway } = run.twoWorlds
-  const choice = useSignal(-1)
   /** The view that the student chose for all steps, or null to show each step in its own view. */
   const chosenView = useSignal<View | null>(null)
   const asked = steps.length
   const position = cursor.value
   useLayoutEffect(() => {
-    if (position <= asked) choice.value = -1
-    else if (choice.value < 0) seek(asked)
+    if (position <= asked) worldsChoice.value = undefined
+    else if (choices[worldsChoice.value ?? -1] === undefined) seek(asked)
   }, [position])
-  const result = position > asked ? choices[choice.value] : undefined
+  const result = position > asked ? choices[worldsChoice.value ?? -1] : undefined
   const step = result ?? steps[Math.min(position, asked - 1)]
   if (step === undefined) return null
   const isQuestion = position >= asked && result === undefined
@@ -39,7 +39,7 @@ export function TwoWorldsLesson({ run }: { run: TwoWorldsRun }) {
   const view = chosenView.value ?? step.view
   const choose = (index: number): void =>
     batch(() => {
-      choice.value = index
+      worldsChoice.value = index
       chosenView.value = null
       seek(asked + 1)
     })
@@ -103,7 +103,8 @@ export function TwoWorldsLesson({ run }: { run: TwoWorldsRun }) {
             type="button"
             class="next"
             disabled={isQuestion}
-            onClick={isOver ? openNextLesson : nextStep}
+            data-next-lesson={isOver || undefined}
+            onClick={isOver ? once(openNextLesson) : nextStep}
           >
             {isOver ? 'Next lesson' : 'Next step'} <span class="key">→</span>
           </button>

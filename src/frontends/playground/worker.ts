@@ -9,7 +9,7 @@ import type { UntimedStep } from './added-step.ts'
 import { execute } from './execute.ts'
 import { lintFile, type PlayResult, parseCommand, play } from './play.ts'
 import { playTwoWorlds } from './play-two-worlds.ts'
-import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
+import { builtInNameOf, type RunSpec, type ScenarioLibrary } from './run-spec.ts'
 import { type ExportedRun, type ExportFormat, exportRun } from './save.ts'
 import { type ContactIntervals, computeContactIntervals } from './stage/contact-intervals.ts'
 
@@ -27,7 +27,7 @@ export type WorkerRequest =
       readonly runSpec: RunSpec
       readonly baselineSpec?: RunSpec | undefined
     }
-  | { readonly id: number; readonly kind: 'lint'; readonly file: string; readonly text: string }
+  | { readonly id: number; readonly kind: 'lint'; readonly file: string; readonly runSpec: RunSpec }
   | { readonly id: number; readonly kind: 'command'; readonly command: ShellCommand }
 
 export type WorkerResponse = { readonly id: number } & WorkerResult
@@ -45,13 +45,10 @@ declare const LIBRARY: ScenarioLibrary
 
 function handleRequest(request: WorkerRequest): WorkerResult {
   switch (request.kind) {
-    case 'play': {
-      const { scenarioName, file } = request.runSpec
-      const isLesson = scenarioName === TWO_WORLDS.name && file === undefined
-      return isLesson
+    case 'play':
+      return builtInNameOf(request.runSpec) === TWO_WORLDS.name
         ? playTwoWorlds(request.runSpec, LIBRARY)
         : play(request.runSpec, LIBRARY, request.baselineSpec)
-    }
     case 'save':
       return { kind: 'export', exported: exportRun(request.runSpec, LIBRARY, request.as) }
     case 'contacts': {
@@ -66,7 +63,7 @@ function handleRequest(request: WorkerRequest): WorkerResult {
     case 'command':
       return parseCommand(request.command)
     case 'lint':
-      return { kind: 'issues', issues: lintFile(request.file, request.text, LIBRARY) }
+      return { kind: 'issues', issues: lintFile(request.file, request.runSpec, LIBRARY) }
   }
 }
 

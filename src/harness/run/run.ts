@@ -230,8 +230,14 @@ export function evaluateRun(
 export function runWithWhatIfs(scenario: Scenario, options: SimulationOptions): Run {
   const simulation = Simulation.start(scenario, options)
   const end = simulation.runToEnd()
+  const otherFailures = checkWhatIfs(simulation)
+  return evaluateRun(simulation, end, decideVerdict(simulation, { end, otherFailures }))
+}
+
+/** Runs the what-ifs of a finished simulation, and returns a failure for each clause that is not true. */
+export function checkWhatIfs({ scenario, options, now }: Simulation): readonly FailureFacts[] {
   const whatIfs = scenario.narration.steps.flatMap((step) => step.whatIfs ?? [])
-  const otherFailures = whatIfs.flatMap((whatIf) => {
+  return whatIfs.flatMap((whatIf) => {
     const changed = Simulation.start(withAddedStep(scenario, whatIf.do), options)
     changed.runToEnd()
     return bindWhatIf(whatIf, changed.trace.unrepeated()).unbound.map(
@@ -239,12 +245,11 @@ export function runWithWhatIfs(scenario: Scenario, options: SimulationOptions): 
         kind: 'narration',
         name: `what-if ${whatIf.label}`,
         message: `In the what-if "${whatIf.label}", "${unbound.text}" ${explainUnbound(unbound)}.`,
-        at: simulation.now,
+        at: now,
         location: null,
       }),
     )
   })
-  return evaluateRun(simulation, end, decideVerdict(simulation, { end, otherFailures }))
 }
 
 /** Leaves out the results of the built-in invariants. */
@@ -306,7 +311,16 @@ export function formatReproCommand(
     const options = { seed, ...(bugs.length === 0 ? {} : { bugs }) }
     return `runScenario(scenario, ${JSON.stringify(options)})`
   }
-  const args = ['etcdsim', command, scenario.file, '--seed', seed]
-  for (const bug of bugs) args.push('--bug', bug)
+  return `etcdsim ${command} ${shellQuote(scenario.file)} ${formatRunOptions(scenario, seed, bugs)}`
+}
+
+/** Returns the options with which a command gets this run from the scenario's file. */
+export function formatRunOptions(
+  scenario: Scenario,
+  seed: string,
+  bugs: readonly string[],
+): string {
+  const args = ['--seed', seed, ...bugs.flatMap((bug) => ['--bug', bug])]
+  if (scenario.isVersionOverridden) args.push('--etcd-version', scenario.etcdVersion)
   return args.map(shellQuote).join(' ')
 }

@@ -24,6 +24,7 @@ import { countChecks } from './totals.ts'
 interface SavedScenario {
   readonly name: string
   readonly file: Scenario['file']
+  readonly isVersionOverridden?: true
   readonly title: string
   readonly source: string | null
   readonly worldConfig: WorldConfig
@@ -68,6 +69,7 @@ const savedScenarioSchema = z.object({
   name: z.string(),
   title: z.string(),
   file: z.string().nullable(),
+  isVersionOverridden: z.literal(true).optional(),
   source: z.string().nullable(),
   description: z.string(),
   takeaway: z.string(),
@@ -200,6 +202,7 @@ function restoreScenario(saved: SavedScenario, { header, footer }: TraceFile): S
     title,
     source,
     etcdVersion,
+    ...(saved.isVersionOverridden && { isVersionOverridden: true }),
     startUs,
     network,
     discovery,

@@ -66,7 +66,9 @@ export function parseScenarioWithWarnings(text: string, options: ParseOptions): 
   const input = isOverridden ? { ...(value as object), 'etcd-version': etcdVersion } : value
   const result = validateScenario(input, { ...options, locate, known: getRegistryNames() })
   if (result.kind === 'invalid') throw new SimError(locateIssues(source, document, result.errors))
-  const { scenario } = result
+  const scenario: Scenario = isOverridden
+    ? { ...result.scenario, isVersionOverridden: true }
+    : result.scenario
   const warnings = locateIssues(source, document, result.warnings)
   return { scenario, warnings: [...warnings, ...findScenarioWarnings(options.file, scenario)] }
 }

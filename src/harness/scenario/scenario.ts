@@ -34,6 +34,11 @@ export interface Scenario {
   readonly source: string | null
   /** The etcd version that the machines run. */
   readonly etcdVersion: EtcdVersion
+  /**
+   * Set if `etcdVersion` has replaced the version in `file`, so that a command must name it.
+   * @internal
+   */
+  readonly isVersionOverridden?: true
   /** Any non-empty string. */
   readonly seed: string
   /**

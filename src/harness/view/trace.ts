@@ -39,6 +39,7 @@ export function serializeTrace(run: Run, options: TraceOptions): Generator<strin
     scenario: {
       name: scenario.name,
       file: scenario.file,
+      ...(scenario.isVersionOverridden && { isVersionOverridden: true }),
       title: scenario.title,
       source: scenario.source,
       // The world config and narration are plain JSON data, but their interfaces are not assignable

@@ -128,7 +128,9 @@ test('reports a scenario error with its line number and does not run the scenari
   const line = 1 + text.split('\n').findIndex((row) => row.includes('machine: m2, path'))
   const issue = { line, message: 'Unknown machine "m9".', severity: 'error' }
 
-  expect(lintFile('scenario', scenario, library)).toMatchObject([issue])
+  expect(
+    lintFile('scenario', { scenarioName: NAME, steps: [], edits: { scenario } }, library),
+  ).toMatchObject([issue])
   expect(play({ scenarioName: NAME, steps: [], edits: { scenario } }, library)).toMatchObject({
     kind: 'invalid',
     issues: [issue],

@@ -23,7 +23,8 @@ async function compareWithCli(spec: Partial<RunSpec>, ...args: readonly string[]
 
   expect([result.outcome, messagesOf(result.failures), fingerprint], args.join(' ')).toEqual([
     report.verdict,
-    messagesOf(report.failures),
+    // The page shows the lack of an expected failure as a failure.
+    report.failures.length === 0 ? report.reasons : messagesOf(report.failures),
     report.stats.fingerprint,
   ])
   return result.outcome
@@ -44,6 +45,12 @@ describe('the page gives the verdict of the CLI', () => {
       [
         'missing narration',
         'narration: [{ step: 1, text: a, when: { kind: machine.paused } }]',
+        'failed',
+      ],
+      [
+        'a what-if that is not true',
+        `narration:
+  - { step: 1, text: a, when: { kind: machine.powered-on }, what-ifs: [{ label: b, do: { at: 8s, crash: m1 }, text: c, clauses: [{ text: c, when: { kind: machine.paused } }] }] }`,
         'failed',
       ],
       ['an expected failure', `${WRONG}expected-failure: leader`, 'expected-failure'],

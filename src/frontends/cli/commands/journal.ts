@@ -10,18 +10,16 @@ import { findBugs } from '../../../world/bugs/registry.ts'
 import { joinIntoBlocks } from '../buffered-output.ts'
 import { reportVerdict } from '../failure-report.ts'
 import { openScenario } from '../open-scenario.ts'
-import { loadTraceFile } from '../saved-trace.ts'
+import { loadTraceFile, type RunOverrides } from '../saved-trace.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
-export interface JournalCommandOptions {
+export interface JournalCommandOptions extends RunOverrides {
   /** Required if the scenario has more than one machine. */
   readonly machine?: string
   readonly unit?: readonly string[]
   readonly identifier?: readonly string[]
   readonly since?: JournalTime
   readonly until?: JournalTime
-  readonly seed?: string
-  readonly bug?: readonly string[]
 }
 
 /**
@@ -38,7 +36,9 @@ export async function journalCommand(
   findBugs(bugs)
   const match = parseMatches(matches, options)
   const saved = loadTraceFile(file, options)
-  const scenario = saved?.scenario ?? (await openScenario(file, terminal, options.seed, { bugs }))
+  const scenario =
+    saved?.scenario ??
+    (await openScenario(file, terminal, options.seed, { bugs }, options.etcdVersion))
   const machine = selectMachine(scenario, options.machine)
   // A journal has no verdict.
   const run =

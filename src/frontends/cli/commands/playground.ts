@@ -5,23 +5,23 @@ import { basename, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { isLoopbackAddress } from '../../../base/address.ts'
 import { builtinScenarios, PACKAGE_FOLDER } from '../../../harness/files/package.ts'
+import { TWO_WORLDS } from '../../../harness/scenario/lessons.ts'
 import { listen } from '../../../interop/serve/listeners.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { isGeneratedScenario, scenarioNameOf } from '../../playground/documents.ts'
 import { type CustomScenario, GUIDE_PATH } from '../../playground/embedded.ts'
+import { formatLink, type Link, parseLink } from '../../playground/link.ts'
 import { embedInPage, readCustomScenario, readPage } from '../playground-page.ts'
 import { loadTraceFile, type RunOverrides, readNdjsonFile } from '../saved-trace.ts'
 import { isTwoWorldsLesson, throwNotAScenario } from '../scenario-files.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { writeOutputFile } from '../write-file.ts'
 
-export interface PlaygroundOptions {
+export interface PlaygroundOptions extends RunOverrides {
   /** Port on 127.0.0.1. 0 selects any free port. */
   readonly port: number
   /** Whether to open a browser. */
   readonly open: boolean
-  readonly seed?: string
-  readonly bug?: readonly string[]
   /** Write the page to this file instead of serving it. */
   readonly save?: string
 }
@@ -33,33 +33,34 @@ export interface PlaygroundOptions {
  */
 export async function playgroundCommand(
   arg: string | undefined,
-  { port, open, seed, bug = [], save }: PlaygroundOptions,
+  options: PlaygroundOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
+  const { port, open, seed, etcdVersion, bug = [], save } = options
   const page = readPage(save === undefined ? 'serve' : 'save')
   // The argument may be a link copied from the playground. Its fragment selects the run and the
   // time.
-  const [, link] = /#(.*\bs=.*)$/.exec(arg ?? '') ?? []
-  const params = new URLSearchParams(link ?? { p: '1', s: arg ?? 'new-cluster' })
-  const custom = readArgument(
-    params.get('s') ?? '',
-    {
-      ...(seed === undefined ? {} : { seed }),
-      bug,
-    },
-    terminal,
-  )
-  if (custom !== undefined) params.set('s', custom.name)
-  if (seed !== undefined) params.set('seed', seed)
-  for (const { name } of findBugs(bug)) params.append('b', name)
+  const [, fragment = ''] = /#(.*\bs=.*)$/.exec(arg ?? '') ?? []
+  const link = parseLink(fragment) ?? { run: { scenarioName: arg ?? 'new-cluster', steps: [] } }
+  const run = {
+    ...link.run,
+    ...(seed !== undefined && { seed }),
+    ...(etcdVersion && { etcdVersion }),
+    bugs: [...(link.run.bugs ?? []), ...findBugs(bug).map(({ name }) => name)],
+  }
+  const custom = readArgument(run, options, terminal)
+  const start = formatLink({
+    ...link,
+    run: { ...run, scenarioName: custom?.name ?? run.scenarioName },
+  })
   const scenarios = custom === undefined ? [] : [custom]
   const needsContent = custom !== undefined || save !== undefined
-  const html = needsContent ? embedInPage(page, { scenarios, start: `#${params}` }) : page
+  const html = needsContent ? embedInPage(page, { scenarios, start }) : page
   if (save !== undefined) {
     const file = { path: save, example: '--save playground.html' }
     terminal.files.claim([file])
     writeOutputFile(file, [html])
-    terminal.out(`${pathToFileURL(resolve(save))}#${params}\n`)
+    terminal.out(`${pathToFileURL(resolve(save))}${start}\n`)
     return 0
   }
   const files = new Map([
@@ -79,9 +80,9 @@ export async function playgroundCommand(
   })
   const interrupted = terminal.interrupted?.()
   const address = `http://127.0.0.1:${await listen(server, { address: '127.0.0.1', port })}/`
-  terminal.out(`${address}#${params}\n`)
+  terminal.out(`${address}${start}\n`)
   terminal.err('Press Ctrl-C to stop.\n')
-  if (open) startBrowser(`${address}#${params}`)
+  if (open) startBrowser(`${address}${start}`)
   await interrupted
   server.close()
   server.closeAllConnections()
@@ -93,24 +94,37 @@ export async function playgroundCommand(
  * the page already has.
  */
 function readArgument(
-  name: string,
+  { scenarioName: name, etcdVersion }: Link['run'],
   overrides: RunOverrides,
   { files }: Terminal,
 ): CustomScenario | undefined {
-  if (isTwoWorldsLesson(name)) return overrides.bug?.length ? throwNotAScenario('--bug') : undefined
-  if (builtinScenarios().includes(name) || isGeneratedScenario(name)) return undefined
-  const saved = loadTraceFile(name, overrides)
-  if (saved === undefined) return readCustomScenario(name, files.addInput).custom
-  files.addInput(name)
-  const { title } = saved.scenario
-  return {
-    name: scenarioNameOf(basename(name)),
-    title,
-    file: name,
-    edits: {},
-    trace: readNdjsonFile(name),
+  if (isTwoWorldsLesson(name)) {
+    if (overrides.bug?.length) throwNotAScenario('--bug')
+    return etcdVersion && throwNotAScenario('--etcd-version')
   }
+  if (isOfPage(name)) {
+    // The version must be valid for the scenario before a browser opens.
+    if (etcdVersion && !isGeneratedScenario(name)) readCustomScenario(name, etcdVersion)
+    return undefined
+  }
+  const saved = loadTraceFile(name, overrides)
+  if (saved !== undefined) files.addInput(name)
+  const custom = saved
+    ? {
+        name: scenarioNameOf(basename(name)),
+        title: saved.scenario.title,
+        file: name,
+        edits: {},
+        trace: readNdjsonFile(name),
+      }
+    : readCustomScenario(name, etcdVersion, files.addInput).custom
+  // A user's file must not take the place of a lesson.
+  const isTaken = isOfPage(custom.name) || custom.name === TWO_WORLDS.name
+  return isTaken ? { ...custom, name } : custom
 }
+
+const isOfPage = (name: string): boolean =>
+  builtinScenarios().includes(name) || isGeneratedScenario(name)
 
 const OPENERS: Readonly<Record<string, readonly string[]>> = {
   darwin: ['open'],

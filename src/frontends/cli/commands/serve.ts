@@ -118,16 +118,15 @@ export async function openServedScenario(
   options: Pick<ServeCommandOptions, 'etcdVersion' | 'seed' | 'bug'>,
   terminal: Terminal,
 ): Promise<Scenario> {
-  if (file !== undefined && options.etcdVersion !== undefined) {
-    throwIssue({
-      code: 'CLI_VERSION_WITH_SCENARIO',
-      message: `--etcd-version cannot be combined with a scenario, which names its own version.`,
-      hint: `Set etcd-version in "${file}", or leave the scenario out.`,
-    })
-  }
   return file === undefined
     ? createDefaultScenario(options.etcdVersion)
-    : await openScenario(file, terminal, options.seed, { bugs: options.bug ?? [] })
+    : await openScenario(
+        file,
+        terminal,
+        options.seed,
+        { bugs: options.bug ?? [] },
+        options.etcdVersion,
+      )
 }
 
 function readTlsOptions(options: ServeCommandOptions, terminal: Terminal): TlsOptions | undefined {

@@ -11,14 +11,14 @@ import { joinIntoBlocks } from '../buffered-output.ts'
 import { reportVerdict } from '../failure-report.ts'
 import { openScenario } from '../open-scenario.ts'
 import { requireWithinRun } from '../run-at.ts'
-import { loadTraceFile } from '../saved-trace.ts'
+import { loadTraceFile, type RunOverrides } from '../saved-trace.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
 /**
  * Options of `etcdsim inspect trace`. If `from`, `to` or `only` is set, the header and footer lines are
  * omitted.
  */
-export interface TraceCommandOptions {
+export interface TraceCommandOptions extends RunOverrides {
   readonly format: 'ndjson' | 'mermaid'
   /** Start of the time range, inclusive. */
   readonly from?: SimTime
@@ -26,8 +26,6 @@ export interface TraceCommandOptions {
   readonly to?: SimTime
   /** Event kinds to print. A pattern such as `raft.*` matches by prefix. */
   readonly only?: readonly string[]
-  readonly seed?: string
-  readonly bug?: readonly string[]
 }
 
 /** Implements `etcdsim inspect trace`: prints the trace of a run. */
@@ -41,7 +39,7 @@ export async function traceCommand(
   if (options.format !== 'ndjson' && only !== undefined) throwIssue(ONLY_REQUIRES_NDJSON_ISSUE)
   findBugs(bugs)
   const kinds = only === undefined ? undefined : new Set(only.flatMap(expandEventKinds))
-  const run = loadTraceFile(file, options) ?? (await runFile(file, options.seed, bugs, terminal))
+  const run = loadTraceFile(file, options) ?? (await runFile(file, options, terminal))
   requireWithinRun('--from', from ?? 0, run.scenario.name, run.end.at)
   const lines = formatTrace(run, { format: options.format, from, to, kinds })
   for (const block of joinIntoBlocks(lines)) terminal.out(block)
@@ -50,11 +48,10 @@ export async function traceCommand(
 
 async function runFile(
   file: string,
-  seed: string | undefined,
-  bugs: readonly string[],
+  { seed, bug: bugs = [], etcdVersion }: RunOverrides,
   terminal: Terminal,
 ): Promise<Run> {
-  const scenario = await openScenario(file, terminal, seed, { bugs })
+  const scenario = await openScenario(file, terminal, seed, { bugs }, etcdVersion)
   return runScenario(scenario, { seed: seed ?? scenario.seed, bugs })
 }
 

@@ -334,8 +334,10 @@ class ExecJob {
 
   private clusterArgs(): readonly string[] {
     const { scenario, etcdVersion } = this.options
-    if (scenario !== undefined) return ['--scenario', scenario]
-    return etcdVersion === undefined ? [] : ['--etcd-version', etcdVersion]
+    return [
+      ...(scenario === undefined ? [] : ['--scenario', scenario]),
+      ...(etcdVersion === undefined ? [] : ['--etcd-version', etcdVersion]),
+    ]
   }
 
   private formatCommand(args: readonly string[], quotedArgs: readonly string[] = []): string {

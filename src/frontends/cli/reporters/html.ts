@@ -5,6 +5,7 @@ import type {
   ReportedFailure,
   ReportedScenario,
 } from '../../playground/embedded.ts'
+import { formatLink } from '../../playground/link.ts'
 import { listReportRows } from '../../playground/report/page-report.ts'
 import { embedInPage, readCustomScenario, readPage } from '../playground-page.ts'
 import {
@@ -69,12 +70,7 @@ class HtmlReport {
       rows: report.facts ? listReportRows(report.facts) : [],
       reproCommand,
       fingerprint: stats?.fingerprint ?? '',
-      // The page reruns the scenario file unchanged, so a run whose version was overridden with
-      // `--etcd-version`, or to which faults were added, gets no link.
-      link:
-        failures.length === 0 || (report.etcdVersion ?? report.injected) !== undefined
-          ? null
-          : this.createLink(report),
+      ...this.createLink(report),
     })
   }
 
@@ -90,21 +86,32 @@ class HtmlReport {
     return embedInPage(this.page, { scenarios, start: '', report: { subtitle, problems, results } })
   }
 
-  private createLink({ file, seed, bugs }: RunReport): string | null {
-    if (!this.sources.has(file)) this.sources.set(file, readSource(file))
+  private createLink(report: RunReport): Pick<ReportedFailure, 'link' | 'obstacle'> {
+    const { file, seed, bugs, etcdVersion, extensions: { strict, failOnKnownBugs } = {} } = report
+    const obstacle = findObstacle(report)
+    if (obstacle !== undefined) return { link: null, obstacle }
+    if (!this.sources.has(file)) this.sources.set(file, readSource(report))
     const source = this.sources.get(file)
-    if (!source) return null
-    const params = new URLSearchParams({ p: '1', s: file })
-    if (seed !== source.seed) params.set('seed', seed)
-    for (const bug of bugs) params.append('b', bug)
-    return `#${params}`
+    if (!source) return { link: null, obstacle: 'its scenario file was not found' }
+    const run = { scenarioName: file, steps: [], bugs, etcdVersion, strict, failOnKnownBugs }
+    return { link: formatLink({ run: seed === source.seed ? run : { ...run, seed } }) }
   }
 }
 
+/** Returns why the page could not repeat the failure from the scenario's file, if it could not. */
+function findObstacle(report: RunReport): string | undefined {
+  const { injected, extensions, idleBugs, customChecks = [], facts } = report
+  if (injected !== undefined) return 'its file lacks the generated faults'
+  const dependsOnCode =
+    idleBugs !== undefined || customChecks.some(({ holds, file }) => !holds && file === undefined)
+  if (extensions?.module !== undefined && dependsOnCode) return 'it needs the code of --module'
+  return facts === null ? 'a single run does not show its failure' : undefined
+}
+
 /** Returns null if the file cannot be loaded, as when reports are merged without a checkout. */
-function readSource(file: string): Source | null {
+function readSource({ file, etcdVersion }: RunReport): Source | null {
   if (parseFuzzName(file) !== undefined) return {}
-  const source = unlessInvalid(() => readCustomScenario(file))
+  const source = unlessInvalid(() => readCustomScenario(file, etcdVersion))
   // Use the file path as the name, because scenarios in different directories can have the same name.
   return source === undefined ? null : { ...source, custom: { ...source.custom, name: file } }
 }

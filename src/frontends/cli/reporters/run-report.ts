@@ -180,7 +180,7 @@ export function formatOutcome(
   // `walk` accepts only some options of `run`.
   const isWalkable =
     facts?.events.some(({ actor }) => actor === 'step' || actor === 'fault') &&
-    /^etcdsim run(?!.* --(?!seed|bug|module))/.test(report.reproCommand)
+    /^etcdsim run(?!.* --(?!seed|bug|module|etcd-version))/.test(report.reproCommand)
   const explain = withProgramName(
     `${report.reproCommand.replace('run', 'walk')} --explain`,
     program,

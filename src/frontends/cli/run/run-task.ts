@@ -70,7 +70,10 @@ export function createBareReport(
   const extensionArgs = formatExtensionArgs(extensions)
   const args = [
     ...extensionArgs,
-    ...(etcdVersion === undefined ? [] : ['--etcd-version', etcdVersion]),
+    // The command of a file has this option already.
+    ...(etcdVersion === undefined || scenario.isVersionOverridden
+      ? []
+      : ['--etcd-version', etcdVersion]),
     ...(search?.args ?? []),
     // Select the single fault with `--shard`: if there are more shards than faults, shard N
     // consists of fault N alone.

@@ -13,10 +13,11 @@ import { DEFAULT_WIDTH } from '../../../harness/view/walk-style.ts'
 import { renderWalkthroughTitle } from '../../../harness/view/walk-title.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { openScenario } from '../open-scenario.ts'
+import type { RunOverrides } from '../saved-trace.ts'
 import { isTwoWorldsLesson, throwNotAScenario } from '../scenario-files.ts'
 import { type ExitCode, resolveOutputStyle, type StyleOptions, type Terminal } from '../terminal.ts'
 
-export interface WalkOptions extends StyleOptions {
+export interface WalkOptions extends StyleOptions, RunOverrides {
   /** False prints the whole walkthrough at once, even in a terminal. */
   readonly pause?: boolean
   /** Write an asciicast to this file, or to stdout for `-`. */
@@ -26,10 +27,6 @@ export interface WalkOptions extends StyleOptions {
   readonly explain?: boolean
   /** The number of the step to leave out. */
   readonly without?: string
-  readonly seed?: string
-  readonly bug?: readonly string[]
-  /** See `ExtensionOptions`. */
-  readonly module?: string
 }
 
 /**
@@ -42,10 +39,18 @@ export async function walkCommand(
   options: WalkOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const { explain = false, bug: bugs = [], module, without } = options
+  const { explain = false, bug: bugs = [], module, without, etcdVersion } = options
   findBugs(bugs)
   if (isTwoWorldsLesson(file)) {
-    const used = { cast: options.cast, all: options.all, explain, without, bug: bugs[0], module }
+    const used = {
+      cast: options.cast,
+      all: options.all,
+      explain,
+      without,
+      bug: bugs[0],
+      module,
+      'etcd-version': etcdVersion,
+    }
     const [option] =
       Object.entries(used).find(([, value]) => value !== undefined && value !== false) ?? []
     if (option !== undefined) throwNotAScenario(`--${option}`)
@@ -64,7 +69,8 @@ export async function walkCommand(
     module === undefined
       ? { bugs }
       : (await import('../run/extensions.ts')).loadExtensions({ module }, bugs)
-  const written = saved?.scenario ?? (await openScenario(file, terminal, options.seed, extensions))
+  const written =
+    saved?.scenario ?? (await openScenario(file, terminal, options.seed, extensions, etcdVersion))
   const scenario =
     without === undefined ? written : await leaveOut(written, without, saved !== undefined)
   const seed = options.seed ?? scenario.seed

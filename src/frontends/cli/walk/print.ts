@@ -1,4 +1,6 @@
+import { resolve } from 'node:path'
 import { Simulation } from '../../../harness/engine/simulation.ts'
+import { builtinPath } from '../../../harness/files/package.ts'
 import { formatWithoutCommand, listRepeatCommand } from '../../../harness/report/experiment.ts'
 import { describeWhatIf } from '../../../harness/report/what-if.ts'
 import { formatReproCommand, type Run, runScenario } from '../../../harness/run/run.ts'
@@ -129,13 +131,16 @@ export function suggestNextCommands(
   first: readonly string[] = [],
   isWhatIf = false,
 ): readonly string[] {
-  const following = findNextScenario(run.scenario.name)
-  const next = isWhatIf && following !== undefined ? run.scenario.name : following
+  const { name, file } = run.scenario
+  // A user's file may have the name of a lesson.
+  const lesson = file === name || resolve(file ?? '') === builtinPath(name) ? name : ''
+  const following = findNextScenario(lesson)
+  const next = isWhatIf && following !== undefined ? lesson : following
   // `etcdsim playground` accepts neither `--bug` nor `--module`.
   const isCommand =
     run.reproCommand.startsWith('etcdsim run ') && !/ --(bug|module) /.test(run.reproCommand)
   const playback = isCommand ? [run.reproCommand.replace('run', 'playground')] : []
-  const counterpart = findVersionCounterpart(run.scenario.name)
+  const counterpart = findVersionCounterpart(lesson)
   const named = (command: string): string => withProgramName(command, program)
   const walk = (name: string): string => formatWalkCommand(name, program)
   return [

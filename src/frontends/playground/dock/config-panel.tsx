@@ -2,8 +2,18 @@ import { signal, useSignal } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
 import type { Issue } from '../../../base/errors.ts'
 import { SCENARIO_FILE } from '../documents.ts'
-import { lintText, load } from '../player/player.ts'
-import { currentRun, isBusy, issues, nextQuestion, runSpec } from '../state.ts'
+import { applyPendingEdits, lintDraft, load } from '../player/player.ts'
+import { lastFrameOf } from '../report/failures.ts'
+import {
+  currentRun,
+  isBusy,
+  issues,
+  nextQuestion,
+  pendingEdits,
+  runSpec,
+  sandbox,
+} from '../state.ts'
+import { drafts, storeDraft } from '../storage.ts'
 
 /** Delay between the last keystroke and validation. */
 const LINT_DELAY_MS = 250
@@ -15,7 +25,9 @@ const reveal = () => (revealed.value = runSpec.value.scenarioName)
 /** An editor for the scenario file and the machines' user-data. */
 export function ConfigPanel() {
   const { documents } = currentRun.value
-  const shown = useSignal(documents[1]?.file ?? SCENARIO_FILE)
+  const shown = useSignal(
+    Object.keys(drafts.value[runSpec.value.scenarioName] ?? {}).at(-1) ?? documents[1]?.file,
+  )
   const document = documents.find(({ file }) => file === shown.value) ?? documents[0]
   if (document === undefined) return <p class="quiet">There is nothing to edit.</p>
   const { scenarioName } = runSpec.value
@@ -37,7 +49,9 @@ export function ConfigPanel() {
           ))}
         </select>
       </label>
-      {hasAnswers && revealed.value !== scenarioName ? (
+      {hasAnswers &&
+      revealed.value !== scenarioName &&
+      !drafts.value[scenarioName]?.[SCENARIO_FILE] ? (
         <p class="quiet">
           This file has the answers, so it appears after the last question.{' '}
           <button type="button" class="link" onClick={reveal}>
@@ -52,14 +66,14 @@ export function ConfigPanel() {
 }
 
 function Editor({ file, text }: { file: string; text: string }) {
-  const draft = useSignal(runSpec.value.edits[file] ?? text)
+  const { scenarioName } = runSpec.value
   const lintIssues = useSignal<readonly Issue[]>([])
   const area = useRef<HTMLTextAreaElement>(null)
-  const written = draft.value
+  const written = pendingEdits.value[file] ?? text
   useEffect(() => {
     let isLatest = true
     const timer = setTimeout(async () => {
-      const found = await lintText(file, written)
+      const found = await lintDraft(file)
       if (isLatest) lintIssues.value = found
     }, LINT_DELAY_MS)
     return () => {
@@ -68,10 +82,10 @@ function Editor({ file, text }: { file: string; text: string }) {
     }
   }, [file, written, lintIssues])
   const all = [...lintIssues.value, ...issues.value.filter((issue) => issue.file !== file)]
-  const isChanged = written !== text
-  const boot = (): void => {
-    const edits = { ...runSpec.value.edits, [file]: written }
-    void load({ ...runSpec.value, edits, steps: [] })
+  const isChanged = Object.keys(pendingEdits.value).length > 0
+  const boot = () => load(applyPendingEdits(), sandbox.value && lastFrameOf)
+  const discard = (): void => {
+    if (confirm('Discard your changes to this file?')) storeDraft(scenarioName, file)
   }
   return (
     <>
@@ -86,7 +100,7 @@ function Editor({ file, text }: { file: string; text: string }) {
           spellcheck={false}
           value={written}
           onFocus={file === SCENARIO_FILE ? reveal : undefined}
-          onInput={({ currentTarget }) => (draft.value = currentTarget.value)}
+          onInput={({ currentTarget }) => storeDraft(scenarioName, file, currentTarget.value)}
         />
       </div>
       <div class="editor-actions">
@@ -94,6 +108,14 @@ function Editor({ file, text }: { file: string; text: string }) {
         <button type="button" class="boot" disabled={!isChanged || isBusy.value} onClick={boot}>
           {file === SCENARIO_FILE ? 'Run this scenario' : 'Boot with this config'}
         </button>
+        {written !== text && (
+          <p class="quiet">
+            The run does not have these changes.{' '}
+            <button type="button" class="link" onClick={discard}>
+              Discard them
+            </button>
+          </p>
+        )}
       </div>
     </>
   )

@@ -6,10 +6,12 @@ import { DISCOVERY_HOST } from '../../../world/host-roles.ts'
 import {
   appendStep,
   formatStep,
+  formatStepsKey,
   SERVICE_LOSES_DATA,
   timeOf,
   type UntimedStep,
 } from '../added-step.ts'
+import { copyText } from '../clipboard.ts'
 import { canSkipWeek, hasBooted } from '../player/fault-menu.ts'
 import { injectFault, load, playAction, saveRun } from '../player/player.ts'
 import { clustersAt } from '../quorum.ts'
@@ -327,13 +329,7 @@ function KeyForm({ running, via }: KeyFormProps) {
   )
 }
 
-/** Copies the steps as the `steps` key of a scenario file. */
-function copySteps(): void {
-  const lines = runSpec.value.steps.map((step) =>
-    step.wait ? '' : `  - ${JSON.stringify(step)}\n`,
-  )
-  void navigator.clipboard.writeText(`steps:\n${lines.join('')}`)
-}
+const copySteps = () => copyText(formatStepsKey(runSpec.value.steps, currentRun.value.endedAt))
 
 /** Lists what the user has done, latest first, with the output of each command. */
 function History() {

@@ -1,5 +1,4 @@
 import { copyLink } from '../header.tsx'
-import { isReportShown } from '../report/report.tsx'
 import { inspect } from '../stage/raft/inspector.tsx'
 import { chooseNextView, messagesInFlight } from '../stage/raft/state.ts'
 import {
@@ -9,7 +8,9 @@ import {
   faultPreview,
   focusedMachine,
   isDockOpen,
+  isReportShown,
   openDialog,
+  playback,
   selectedMachine,
 } from '../state.ts'
 import { closeFaultMenu, openFaultMenu } from './captions.tsx'
@@ -46,6 +47,14 @@ function chooseByDigit(digit: number): void {
   activeTab.value = 'journal'
 }
 
+/** Presses the button that leads on from the last frame, if it shows the arrow key. */
+function pressNextLesson(): boolean {
+  const isOver = cursor.value === playback.value.frames.length - 1
+  const button = isOver ? document.querySelector<HTMLElement>('[data-next-lesson]') : null
+  button?.click()
+  return button !== null
+}
+
 let visitedChoice: HTMLElement | undefined
 
 /** Leads the first Tab at a question to its choices. Until then, the focus stays where it was. */
@@ -75,6 +84,7 @@ export function installShortcuts(): void {
       target.matches('button, summary, [role=button]')
     )
       return
+    if (key === 'ArrowRight' && !event.repeat && pressNextLesson()) return
     const act = /^[1-9]$/.test(key) ? () => chooseByDigit(Number(key)) : KEYS[key]
     if (act === undefined) return
     event.preventDefault()

@@ -5,6 +5,7 @@ export function formatFailureTitle({ kind, name, location }: RunFailure): string
   const where = location === null ? '' : ` on line ${location.line}`
   switch (kind) {
     case 'expectation':
+      if (name === 'expected-failure') return 'The expected failure does not occur'
       return `${location === null ? 'An' : 'The'} assertion${where} fails`
     case 'step':
       return `${location === null ? 'A' : 'The'} step${where} fails`

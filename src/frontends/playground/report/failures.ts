@@ -36,11 +36,11 @@ export function showFailure(failure: ShownFailure): void {
  */
 export function showInitialView(): void {
   const [first] = highlightedFailures.value
-  const { report, playback } = currentRun.value
+  const { report, playback, opensAtFailure } = currentRun.value
   if (sandbox.value !== undefined) {
     seek(lastFrameOf(currentRun.value))
     activeTab.value = 'sandbox'
-  } else if (first !== undefined) showFailure(first)
+  } else if (opensAtFailure && first !== undefined) showFailure(first)
   else if (report !== null) seek(playback.stops[0]?.last ?? 0)
   if (report !== null) showTab('checks')
 }

@@ -1,13 +1,10 @@
-import { computed, signal } from '@preact/signals'
+import { computed } from '@preact/signals'
 import { formatCount } from '../../../base/text/format-count.ts'
 import { StaticRows } from '../dock/report-rows.tsx'
 import type { Report, ReportedFailure, ReportedScenario } from '../embedded.ts'
-import { currentRun, embedded, isEdited, runSpec } from '../state.ts'
+import { currentRun, embedded, hasOwnFiles, runSpec } from '../state.ts'
 import { formatFailureTitle } from './failure-title.ts'
 import { FailureDetails, FailureMessage } from './failure-view.tsx'
-
-/** Whether the list of results is shown in place of the playground. */
-export const isReportShown = signal(embedded.report !== undefined && location.hash.length <= 1)
 
 /**
  * Whether the current run has the scenario and seed of a run in the report, but a different
@@ -20,7 +17,9 @@ export const differsFromReport = computed(() => {
     .find(({ file }) => file === scenarioName)
     ?.failures.find((failure) => failure.seed === seed)
   return (
-    steps.length === 0 && !isEdited.value && (reported?.fingerprint ?? fingerprint) !== fingerprint
+    steps.length === 0 &&
+    !hasOwnFiles.value &&
+    (reported?.fingerprint ?? fingerprint) !== fingerprint
   )
 })
 
@@ -91,7 +90,7 @@ function ScenarioResult({ result }: { result: ReportedScenario }) {
 }
 
 function FailedRun({ run, isOpen }: { run: ReportedFailure; isOpen: boolean }) {
-  const { seed, failure, failureCount, rows, remarks, reproCommand, link } = run
+  const { seed, failure, failureCount, rows, remarks, reproCommand, link, obstacle } = run
   return (
     <details class="failure" open={isOpen}>
       <summary>
@@ -115,9 +114,7 @@ function FailedRun({ run, isOpen }: { run: ReportedFailure; isOpen: boolean }) {
           </a>
         </p>
       )}
-      {link === null && failure !== null && (
-        <p class="quiet">This run cannot be opened, because its scenario file was not found.</p>
-      )}
+      {obstacle && <p class="quiet">This run cannot be opened, because {obstacle}.</p>}
     </details>
   )
 }

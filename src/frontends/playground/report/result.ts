@@ -1,6 +1,6 @@
 import type { RunPoint } from '../../../analysis/render/playback/frames.ts'
 import type { RunFailure } from '../../../harness/engine/failure.ts'
-import { isViolation } from '../../../harness/engine/failure.ts'
+import { isViolation, signatureOf } from '../../../harness/engine/failure.ts'
 import { formatReproCommand, type Run } from '../../../harness/run/run.ts'
 import type { Execution } from '../execute.ts'
 import type { RunSpec } from '../run-spec.ts'
@@ -30,9 +30,10 @@ export function createRunResult(execution: Execution, spec: RunSpec): RunResult 
   const { run, isTruncated } = execution
   // A run that hit the event limit reports its pending assertions and steps as failed. Ignore those
   // failures.
-  const decided = run.failures.filter(({ at }) => !isTruncated || at < run.end.at)
+  const all = listFailures(run)
+  const decided = all.filter(({ at }) => !isTruncated || at < run.end.at)
   const isIncomplete = isTruncated && decided.length === 0
-  const { outcome, remarks } = isIncomplete ? INCOMPLETE : summarizeVerdict(run)
+  const { outcome, remarks } = isIncomplete ? INCOMPLETE : summarizeVerdict(run, all)
   const failures = decided
     .map((failure) => ({ ...failure, seq: findViolatingEvent(run, failure) }))
     .sort((a, b) => a.at - b.at)
@@ -51,7 +52,21 @@ export function createRunResult(execution: Execution, spec: RunSpec): RunResult 
   }
 }
 
-const summarizeVerdict = ({ verdict, failures }: Run) => ({
+/** A run that fails only because its `expected-failure` is missing gets a failure that says so. */
+function listFailures({ failures, verdict, end }: Run): readonly RunFailure[] {
+  if (failures.length > 0 || verdict.kind !== 'failed') return failures
+  const message = verdict.reasons.join(' ')
+  const failure = {
+    kind: 'expectation',
+    name: 'expected-failure',
+    message,
+    at: end.at,
+    location: null,
+  } as const
+  return [{ ...failure, signature: signatureOf(failure) }]
+}
+
+const summarizeVerdict = ({ verdict }: Run, failures: readonly RunFailure[]) => ({
   outcome: verdict.kind,
   remarks: verdict.kind === 'passed' ? [] : verdict.reasons.slice(failures.length),
 })
@@ -68,13 +83,23 @@ const findViolatingEvent = ({ violations }: Run, { kind, name }: RunFailure): nu
   violations.find(({ invariant }) => isViolation({ kind }) && invariant === name)?.seq ?? null
 
 function findReproCommand({ run, saved }: Execution, spec: RunSpec): string | null {
-  const { steps, edits, file, trace, bugs = [] } = spec
-  if (saved !== null)
-    return run.failures.some(({ kind }) => kind === 'test') ? null : saved.reproCommand
-  const isOnlyInPage =
-    steps.length > 0 ||
-    trace !== undefined ||
-    (file === undefined && Object.keys(edits).length > 0) ||
-    sandboxOf(spec) !== undefined
-  return isOnlyInPage ? null : formatReproCommand(run.scenario, run.seed, bugs)
+  if (saved !== null) {
+    const isOfTest =
+      saved.scenario.file === null || run.failures.some(({ kind }) => kind === 'test')
+    return isOfTest ? null : saved.reproCommand
+  }
+  if (isOnlyInPage(spec)) return null
+  return [
+    formatReproCommand(run.scenario, run.seed, spec.bugs ?? []),
+    ...(spec.failOnKnownBugs ? ['--fail-on-known-bugs'] : []),
+    ...(spec.strict ? ['--strict'] : []),
+  ].join(' ')
 }
+
+/** Whether no scenario file, and no name that a command accepts, gives this run. */
+export const isOnlyInPage = (spec: RunSpec): boolean =>
+  spec.steps.length > 0 ||
+  spec.trace !== undefined ||
+  spec.isEdited === true ||
+  (spec.file === undefined && Object.keys(spec.edits).length > 0) ||
+  sandboxOf(spec) !== undefined

@@ -1,5 +1,5 @@
-import { downloadFile, saveRun } from '../player/player.ts'
-import { currentRun } from '../state.ts'
+import { downloadFile, saveRun, saveScenario } from '../player/player.ts'
+import { currentRun, pendingEdits } from '../state.ts'
 import { viewpoint } from './machine-view.ts'
 
 interface Export {
@@ -17,7 +17,7 @@ const EXPORTS: readonly Export[] = [
     name: 'Scenario',
     description: 'YAML with the assertions and your changes, for etcdsim run',
     needsRerun: true,
-    save: () => saveRun('yaml'),
+    save: saveScenario,
   },
   { name: 'SVG image', description: 'of the current frame', save: saveSvg },
   { name: 'PNG image', description: 'of the current frame', save: savePng },
@@ -49,6 +49,9 @@ export function ExportDialog() {
   return (
     <>
       <h2>Save</h2>
+      {Object.keys(pendingEdits.value).length > 0 && (
+        <p>The editor has changes that this run lacks. Only Scenario includes them.</p>
+      )}
       <ul class="exports">
         {EXPORTS.filter(({ needsRerun }) => !needsRerun || run.canRerun).map(
           ({ name, description, save }) => (

@@ -42,6 +42,7 @@ export function enterViewpoint(name: string, contacts: ContactIntervals): void {
       takeaway: '',
       differences: null,
       isLesson: true,
+      opensAtFailure: false,
       canRerun: false,
     }
     cursor.value = inside

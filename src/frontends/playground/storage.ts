@@ -1,0 +1,61 @@
+// Keeps what a link must not hold: the files that the user has opened or edited, and the text in the
+// editor. They are in the storage of the browser's tab, so they survive a reload and Back.
+
+import { signal } from '@preact/signals'
+import { isDeepEqual } from '../../base/deep-equal.ts'
+import type { RunFiles } from './run-spec.ts'
+
+/** The keys that the browser has refused to store, as it does with a large trace. */
+const unstored = new Set<string>()
+
+addEventListener('beforeunload', (event) => {
+  if (unstored.size > 0) event.preventDefault()
+})
+
+/** Saved pages can share a storage. */
+const toStorageKey = (key: string): string => `etcdsim ${location.pathname} ${key}`
+
+function write(key: string, value: unknown): void {
+  try {
+    sessionStorage.setItem(toStorageKey(key), JSON.stringify(value))
+    unstored.delete(key)
+  } catch {
+    unstored.add(key)
+  }
+}
+
+function read<T>(key: string): T | undefined {
+  try {
+    return JSON.parse(sessionStorage.getItem(toStorageKey(key)) ?? 'null') ?? undefined
+  } catch {
+    return undefined
+  }
+}
+
+const filesById = new Map<string, RunFiles>()
+
+/** Returns the ID of the files. It is random, and so says nothing about their contents. */
+export function storeFiles(files: RunFiles): string {
+  for (const [id, known] of filesById) if (isDeepEqual(known, files)) return id
+  const id = crypto.getRandomValues(new Uint32Array(2)).join('')
+  filesById.set(id, files)
+  write(`files ${id}`, files)
+  return id
+}
+
+export function findFiles(id: string): RunFiles | undefined {
+  const files = filesById.get(id) ?? read<RunFiles>(`files ${id}`)
+  if (files !== undefined) filesById.set(id, files)
+  return files
+}
+
+/** The latest text in the editor, by the name of the scenario and then of the file. */
+export const drafts = signal(read<Readonly<Record<string, RunFiles['edits']>>>('drafts') ?? {})
+
+/** @param text - Undefined discards the draft. */
+export function storeDraft(scenarioName: string, file: string, text?: string): void {
+  const { [file]: _, ...others } = drafts.value[scenarioName] ?? {}
+  const own = text === undefined ? others : { ...others, [file]: text }
+  drafts.value = { ...drafts.value, [scenarioName]: own }
+  write('drafts', drafts.value)
+}
