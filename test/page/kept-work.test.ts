@@ -76,7 +76,7 @@ test('typed text survives other tabs and a reload, is saved, and is discarded on
   const save = async () => {
     await page.getByRole('button', { name: 'Save', exact: true }).click()
     const saved = await saveBy(page, /^Scenario YAML/)
-    await page.getByRole('button', { name: 'Close' }).click()
+    await page.getByRole('button', { name: 'Close', exact: true }).click()
     return saved.toString()
   }
 

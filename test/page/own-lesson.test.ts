@@ -59,7 +59,7 @@ test('every way back from a fault leads to the question or the takeaway that was
     await go(page)
     const left = await shownRun(page)
     for (const wayBack of ['Back to lesson', /^Undo: /]) {
-      await press(page, 'Inject a fault', 'Other faults', /is partitioned|loses power$/)
+      await press(page, 'Inject a fault', 'Other faults', /^m\d (is partitioned|loses power)$/)
       await page.reload()
       await settled(page)
       await goToEnd(page)
