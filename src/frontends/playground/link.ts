@@ -54,7 +54,9 @@ export function formatLink({ run, position, departures = [], ...link }: Link): s
     m: link.selectedMachine,
     l: link.viewpointMachine,
     r: departures.map(formatMoment),
-  }).flatMap(([name, values]) => [values ?? []].flat().map((value) => [name, String(value)]))
+  }).flatMap(([name, values]) =>
+    [values ?? []].flat().map((value): [string, string] => [name, String(value)]),
+  )
   // Encode spaces as `%20`, because not every tool that decodes URLs reads a plus as a space.
   return `#${new URLSearchParams(parts).toString().replaceAll('+', '%20')}`
 }

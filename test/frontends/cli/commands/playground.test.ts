@@ -144,7 +144,8 @@ test('run and merge-reports write an HTML report that holds the failed scenarios
   await etcdsim('merge-reports', `${resume}`, '--reporter', `html=${merged}`)
 
   expect(ran.code).toBe(1)
-  const link = (seed: string) => `#${new URLSearchParams({ p: '1', s: file, seed, b: bug })}`
+  const link = (seed: string) =>
+    `#${new URLSearchParams({ p: '1', s: file, seed, b: bug })}`.replaceAll('+', '%20')
   expect(read(own)).toMatchObject({
     scenarios: [{ name: file, edits: { scenario: FAILING } }],
     report: {
