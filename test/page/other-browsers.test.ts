@@ -98,7 +98,7 @@ for (const browser of OTHER_BROWSERS.filter(requireInput)) {
     await click('Both followers lose power first', '//*[@class="chip"]')
     await click('Copy link', '//button[.="Copied"]')
     await tab.click('//*[@id="tab-config"]')
-    await click('Show it now', '//textarea')
+    await waitFor(tab, '//textarea')
     await tab.evaluate('document.querySelector("textarea").select()')
     await tab.paste()
     const typed = () => tab.evaluate('document.querySelector("textarea").value')

@@ -1,7 +1,7 @@
 // The web worker that runs the simulator, so that long runs never block the UI thread.
 
 import type { Issue } from '../../base/errors.ts'
-import { errorMessage } from '../../base/errors.ts'
+import { errorMessage, SimError } from '../../base/errors.ts'
 import type { Report } from '../../harness/report/report.ts'
 import { TWO_WORLDS } from '../../harness/scenario/lessons.ts'
 import type { ShellCommand } from '../../harness/scenario/shell-command.ts'
@@ -75,6 +75,7 @@ function tryRequest(request: WorkerRequest): WorkerResult {
   try {
     return handleRequest(request)
   } catch (thrown) {
+    if (thrown instanceof SimError) return { kind: 'invalid', issues: thrown.issues }
     console.error(thrown)
     const message = `The run cannot be shown: ${errorMessage(thrown)}.`
     const hint = 'Regenerate the file. If it is intact, this is a bug in etcdsim.'
