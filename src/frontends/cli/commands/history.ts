@@ -23,7 +23,8 @@ export async function historyCommand(
   const { key: prefix = '', seed, bug: bugs = [] } = options
   findBugs(bugs)
   const saved = loadTraceFile(file, options)
-  const scenario = saved?.scenario ?? (await openScenario(file, terminal, seed, { bugs }))
+  const scenario =
+    saved?.scenario ?? (await openScenario(file, terminal, seed, { bugs }, options.etcdVersion))
   const run = saved ?? runScenario(scenario, { seed: seed ?? scenario.seed, bugs })
   const appHosts = new Set(saved?.applicationLog.map(({ host }) => host))
   const changes = listKeyChanges({ eventsOfKind: (kinds) => run.trace.unrepeated(kinds) })
