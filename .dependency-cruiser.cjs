@@ -87,7 +87,7 @@ module.exports = {
         path: '^src/(sim/(network|host)|etcd|machine|world(?!/trace/))/',
         pathNot: [
           // Pure functions of a record or of the members' views.
-          '^src/world/(pattern|actions/(action-properties|repetition)|host-roles|processes/is-etcd)\\.ts$',
+          '^src/world/(pattern|actions/(action-properties|impact|repetition)|host-roles|processes/is-etcd)\\.ts$',
           '^src/sim/host/cluster-status\\.ts$',
           // The names of files and of disk steps.
           '^src/sim/host/disk(-steps)?\\.ts$',

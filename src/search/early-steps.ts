@@ -5,7 +5,7 @@
 import { liveness } from '../analysis/invariants/liveness/liveness.ts'
 import { formatDuration } from '../base/text/duration.ts'
 import type { Micros, SimTime } from '../base/time.ts'
-import { changesMembers } from '../harness/engine/reconfigurations.ts'
+import { changesMembers } from '../harness/engine/member-requests.ts'
 import type { Simulation } from '../harness/engine/simulation.ts'
 import { recoveryTimeAfter } from '../harness/verdict/recovery.ts'
 import type { CaseDecision } from '../harness/verdict/search-verdict.ts'

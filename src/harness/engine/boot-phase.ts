@@ -3,19 +3,30 @@
 
 import { NEVER, type SimTime } from '../../base/time.ts'
 import { isHarmful } from '../../world/actions/action-properties.ts'
+import type { MachineConfig } from '../../world/config.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
+import { isEtcd } from '../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
-import { changesMembers } from './reconfigurations.ts'
+import { changesMembers } from './member-requests.ts'
 import type { RunView } from './run-view.ts'
 
 export interface BootPhase {
+  /** The machines that boot by themselves. */
+  readonly initial: readonly string[]
   /** The time of the cluster's first election, or `NEVER`. */
   readonly electedAt: SimTime
-  /** The time of the first fault or change of members after it, or `NEVER`. Earlier events do not count. */
+  /** The time at which a step first booted a spare after that election, or `NEVER`. */
+  readonly spareBootedAt: SimTime
+  /** The time of the first fault or change of members after that election, or `NEVER`. */
   readonly disturbedAt: SimTime
 }
 
-export const BEFORE_ELECTION: BootPhase = { electedAt: NEVER, disturbedAt: NEVER }
+export const startBootPhase = (machines: readonly MachineConfig[]): BootPhase => ({
+  initial: machines.flatMap(({ name, bootAt }) => (bootAt === null ? [] : name)),
+  electedAt: NEVER,
+  spareBootedAt: NEVER,
+  disturbedAt: NEVER,
+})
 
 /** Returns the phase after one more event, or the same object if the event is irrelevant. */
 export function advanceBootPhase(phase: BootPhase, { t, machine, event }: TraceRecord): BootPhase {
@@ -24,8 +35,12 @@ export function advanceBootPhase(phase: BootPhase, { t, machine, event }: TraceR
     return isElection ? { ...phase, electedAt: t } : phase
   }
   if (phase.disturbedAt !== NEVER || event.kind !== 'action.applied') return phase
-  const disturbs = isHarmful(event.action) || changesMembers(event.action)
-  return disturbs ? { ...phase, disturbedAt: t } : phase
+  const { action } = event
+  if (isHarmful(action) || changesMembers(action)) return { ...phase, disturbedAt: t }
+  const startsSpare =
+    (action.kind === 'start' && isEtcd(action.program)) ||
+    (action.kind === 'boot' && !phase.initial.includes(action.machine))
+  return startsSpare && phase.spareBootedAt === NEVER ? { ...phase, spareBootedAt: t } : phase
 }
 
 /** Returns the time of the first step after the election, or `NEVER`. One with `when` counts once it acts. */

@@ -75,6 +75,14 @@ describe('an event of the boot', () => {
     expect(holds(['{ at: 10s, crash: follower }'], expectation)).toBe(true)
   })
 
+  test('does not count after the boot of a spare and a fault, unlike an event of that spare', () => {
+    const steps = ['{ at: 10s, boot: m4 }', '{ at: 15s, stop: m4 }']
+    const cluster = '{ size: 3, spares: 1, bootstrap: discovery }'
+
+    expect(holds(steps, `{ by: 20s, ${ELECTION} }`, cluster)).toBe(false)
+    expect(holds(steps, '{ by: 20s, exit-code: 1, on: m4 }', cluster)).toBe(true)
+  })
+
   test('gives way to the match that follows the fault', () => {
     const { expectations } = run(['{ at: 10s, crash: leader }'], `{ by: 20s, ${ELECTION} }`)
 

@@ -82,6 +82,8 @@ export class Life {
   random: Random
   readonly setup: Setup
   readonly steps: NonNullable<ScenarioInput['steps']> = []
+  /** The items of `allow-skipped` that the steps need. */
+  readonly skipped = new Set<string>()
   readonly expectations: Expectation[] = []
   now = 0
   members: readonly Member[] = []

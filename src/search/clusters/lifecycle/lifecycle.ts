@@ -90,6 +90,7 @@ export function generateLifecycle(random: Random, choices: EvenChoices, version:
       ...(setup.hasNames && { machines: nameHosts(life.machineCount, new Life(random, setup)) }),
       ...(setup.hasAuth && { credentials: ROOT_CREDENTIALS }),
       ...(limits && { limits }),
+      ...(life.skipped.size > 0 && { 'allow-skipped': [...life.skipped] }),
       steps: life.steps,
       expect: life.expectations,
       duration: formatSeconds(life.now + ELECTION),

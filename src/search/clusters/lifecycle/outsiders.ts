@@ -8,6 +8,8 @@ import { BOOT, type Command, ELECTION, formatSeconds, type Life, NO_MACHINE } fr
 import { formatAdd, reconnect, runEtcdctl } from './operator.ts'
 import { SPARE_TOKEN } from './setup.ts'
 
+const UNKNOWN_AUTH_TOKEN = '--auth-token=unknown'
+
 const bootWith = (life: Life, machine: string, flags: readonly string[], length = BOOT + 1): void =>
   life.do({ boot: { machine, etcd: { flags: life.flagsOf(machine, ...flags) } } }, length)
 
@@ -90,7 +92,7 @@ const misconfigure: Command = {
         `--listen-client-urls=${life.listenPeerUrl(machine).replace('https', 'http')}`,
       ],
       ['error parsing CompactionRetention', list(self), '--auto-compaction-retention=soon'],
-      ['invalid auth options', list(self), '--auth-token=unknown'],
+      ['invalid auth options', list(self), UNKNOWN_AUTH_TOKEN],
       ...(life.setup.hasProxy
         ? [['error setting up initial cluster', list('other=no-url'), '--proxy=on']]
         : []),
@@ -107,8 +109,10 @@ const misconfigure: Command = {
           ]
         : []),
     ]
-    for (const [error = '', ...flags] of life.random.shuffle(misconfigurations).slice(0, 12))
+    for (const [error = '', ...flags] of life.random.shuffle(misconfigurations).slice(0, 12)) {
       failToStart(life, machine, flags, error)
+      if (flags.includes(UNKNOWN_AUTH_TOKEN)) life.skipped.add('--auth-token')
+    }
   },
 }
 
