@@ -121,7 +121,7 @@ describe.each([
   [
     '/etc/hosts with a remote source in an Ignition config',
     HOSTS,
-    '{"ignition":{"version":"3.0.0"},"storage":{"files":[{"path":"/etc/hosts","contents":{"source":"https://a/b"}}]}}\n',
+    '{"ignition":{"version":"3.0.0"},"storage":{"files":[{"path":"/etc/hosts","overwrite":true,"contents":{"source":"https://a/b"}}]}}\n',
   ],
   [
     'etcd2.service',

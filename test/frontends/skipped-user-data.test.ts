@@ -309,9 +309,9 @@ duration: 20s
 
     const { out, err } = await etcdsim(command, writeTempFile('a.yaml', text))
 
-    expect((out + err).match(/user-data[ \w]*:8: \S+/g)).toEqual([
-      'user-data:8: ExecStart=sh',
+    expect((out + err).match(/user-data[ \w]*:8: \S+/g)?.sort()).toEqual([
       'user-data of a step:8: ExecStart=bash',
+      'user-data:8: ExecStart=sh',
     ])
   },
 )

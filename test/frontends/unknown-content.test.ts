@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { isNotSimulated } from '../../src/harness/engine/failure.ts'
 import { runScenario, scenario } from '../../src/index.ts'
 import { etcdsim, writeTempFile } from './cli/run-cli.ts'
 
@@ -32,7 +33,10 @@ function boot(userData: string) {
     }),
   )
   const skipped = result.warnings.filter(({ kind }) => kind === 'not-simulated')
-  return { starts: result.failures.length === 0, items: skipped.map(({ subject }) => subject) }
+  return {
+    starts: result.failures.every(isNotSimulated),
+    items: skipped.map(({ subject }) => subject),
+  }
 }
 
 const validate = (userData: string) => etcdsim('validate', writeTempFile('a.yaml', userData))

@@ -67,13 +67,14 @@ export async function confirmCommand(
     const mayHaveUserData = scenario.machines.some(({ etcd, bare }) => etcd === undefined && !bare)
     const run = mayHaveUserData ? runScenario(scenario, { seed, bugs: bugs ?? [] }) : undefined
     const skipped = run?.failures.find(isNotSimulated)
+    if (skipped !== undefined) {
+      terminal.out(`${loaded.name}: not confirmed: ${formatReason(skipped)}\n`)
+      code ||= 1
+    }
     if ('reason' in prepared) {
       terminal.out(`${loaded.name}: cannot run: ${prepared.reason}.\n`)
       code = 2
-    } else if (skipped !== undefined) {
-      terminal.out(`${loaded.name}: not confirmed: ${formatReason(skipped)}\n`)
-      code ||= 1
-    } else runnable.push(prepared)
+    } else if (skipped === undefined) runnable.push(prepared)
   }
   const names = runnable.map(({ plan }) => plan.scenario.name)
   for (const [index, prepared] of runnable.entries()) {

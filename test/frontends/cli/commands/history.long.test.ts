@@ -1,5 +1,4 @@
-import { expect } from 'vitest'
-import { longTest } from '../../../support/long-suite.ts'
+import { expect, test } from 'vitest'
 import { etcdsim, writeTempFile } from '../run-cli.ts'
 
 const write = (version: string, steps: string) =>
@@ -24,7 +23,7 @@ async function listHistory(file: string, key: string) {
     .map((line) => line.replace(/^ *[\d.]+s +(.+?) +(revision|index) \d+ +/, '$1 '))
 }
 
-longTest.each(['0.4', '3.6'])(
+test.each(['0.4', '3.6'])(
   'lists the changes of a scenario and its traces on etcd %s',
   async (version) => {
     const file = write(version, KEY_STEPS)
@@ -48,7 +47,7 @@ longTest.each(['0.4', '3.6'])(
   },
 )
 
-longTest('names the holders of a lock, whose keys no step names', async () => {
+test('names the holders of a lock, whose keys no step names', async () => {
   const file = write(
     '3.6',
     `
@@ -62,7 +61,7 @@ longTest('names the holders of a lock, whose keys no step names', async () => {
   ])
 })
 
-longTest('prints JSON, and says if no key has the prefix', async () => {
+test('prints JSON, and says if no key has the prefix', async () => {
   const file = write('3.6', KEY_STEPS)
 
   const { out } = await etcdsim('inspect', 'history', file, '--key', '/other', '--json')
