@@ -249,5 +249,5 @@ errors:
   SCENARIO_OTHER_VERSION: A flag or variable belongs to another etcd version.
   STEP_NO_EFFECT: A step had nothing to act on.
   TESTING_BAD_MODULE: A module of the application cannot be compiled or linked.
-  SCENARIO_UNUSED_ALLOW_SKIPPED: An item of `allow-skipped` matches no warning.
+  SCENARIO_UNUSED_ALLOW_SKIPPED: An item of `allow-skipped` matches nothing that is skipped.
   TESTING_NOT_SIMULATED: The application uses a part of Node that is not simulated, such as a child process.

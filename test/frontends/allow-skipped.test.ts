@@ -415,7 +415,7 @@ describe('an item that matches nothing', () => {
     const input = { strict: true, cluster: 1, 'allow-skipped': ['a.service'] }
     const body = (world: { advance(time: string): Promise<unknown> }) => world.advance('1s')
 
-    await expect(simulate(input, {}, body)).rejects.toThrow('No warning has the item')
+    await expect(simulate(input, {}, body)).rejects.toThrow('matches nothing that is skipped')
     await simulate(input, { faults: [{ at: '0s', pause: 'm1', duration: '100ms' }] }, body)
     await check(fc.constant(input), { seed: 1, runs: 1 })
   })

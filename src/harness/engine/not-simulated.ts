@@ -111,7 +111,7 @@ export class NotSimulatedSettings implements WorldSink {
       .map(({ item, location }) => {
         const closest = findClosestName(item, open)
         const fix = closest === undefined ? 'Remove it.' : `Did you mean "${closest}"?`
-        const message = `No warning has the item "${item}" of "allow-skipped". ${fix}`
+        const message = `The item "${item}" of "allow-skipped" matches nothing that is skipped. ${fix}`
         return { kind: 'unused-allow-skipped', subject: item, message, location }
       })
   }

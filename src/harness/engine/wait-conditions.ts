@@ -7,6 +7,7 @@
 
 import { isWorkingLeader } from '../../analysis/health/health-problems.ts'
 import { formatAction } from '../../analysis/render/format-action.ts'
+import type { PendingChange } from '../../world/actions/member-changes.ts'
 import type { RunningMember } from '../../world/view.ts'
 import { clusterVoters, holdMajority, raftVoters } from '../../world/voters.ts'
 import type { Assertion } from '../scenario/scenario.ts'
@@ -48,12 +49,18 @@ export function findUnmetCondition(
   const bound = assertions
     .filter(isStateAssertion)
     .flatMap((one) => bindMachines(one, aliases, run))
+  // A wait that names the members says itself whether a replaced one should be back.
+  const namesMembers = bound.some(({ kind }) => kind === 'members')
+  const changes = [...run.world.pendingChanges, ...(namesMembers ? [] : run.world.absences)]
   const check = (assertion: Assertion): string | undefined => {
     switch (assertion.kind) {
       case 'store':
         return checkCatchUp(run, assertion.on ?? leaderOf(run), logEnds)
       case 'members':
-        return checkChanges(run, bound) ?? checkCatchUp(run, assertion.on ?? leaderOf(run), logEnds)
+        return (
+          checkChanges(run, listAwaited(run, assertion)) ??
+          checkCatchUp(run, assertion.on ?? leaderOf(run), logEnds)
+        )
       case 'leader':
         return checkLeader(run, leaderOf(run))
       case 'leaders':
@@ -61,7 +68,7 @@ export function findUnmetCondition(
       case 'followers':
         return assertion.machines.map((machine) => checkFollower(run, machine)).find(Boolean)
       case 'healthy':
-        return assertion.expected ? (checkChanges(run, bound) ?? checkStarts(run)) : undefined
+        return assertion.expected ? (checkChanges(run, changes) ?? checkStarts(run)) : undefined
       default:
         return undefined
     }
@@ -130,13 +137,14 @@ function checkFollower(run: RunView, machine: string): string | undefined {
   return `${machine} does not hear the leader ${leader.machine}`
 }
 
-function checkChanges(run: RunView, assertions: readonly Assertion[]): string | undefined {
-  const { pendingChanges, absences } = run.world
-  // A wait that names the members says itself whether a replaced one should be back.
-  const namesMembers = assertions.some(({ kind }) => kind === 'members')
-  const change = [...pendingChanges, ...(namesMembers ? [] : absences)].find(
-    (one) => run.stepMonitor.findStep(one)?.isGenerated !== true,
+/** A list without the machine that is being replaced is a state of that replacement, and not the one before it. */
+const listAwaited = (run: RunView, { machines }: Extract<Assertion, { kind: 'members' }>) =>
+  run.world.pendingChanges.filter(
+    ({ action }) => action.kind !== 'replace-member' || machines.includes(action.machine),
   )
+
+function checkChanges(run: RunView, changes: readonly PendingChange[]): string | undefined {
+  const change = changes.find((one) => run.stepMonitor.findStep(one)?.isGenerated !== true)
   if (change === undefined) return undefined
   return `the step (${formatAction(change.action)}) has not finished, because ${change.reason}`
 }

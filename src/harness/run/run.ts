@@ -234,7 +234,10 @@ export function runWithWhatIfs(scenario: Scenario, options: SimulationOptions): 
   return evaluateRun(simulation, end, decideVerdict(simulation, { end, otherFailures }))
 }
 
-/** Runs the what-ifs of a finished simulation, and returns a failure for each clause that is not true. */
+/**
+ * Runs the what-ifs of a finished simulation, and returns a failure for each clause that is not true.
+ * @internal
+ */
 export function checkWhatIfs({ scenario, options, now }: Simulation): readonly FailureFacts[] {
   const whatIfs = scenario.narration.steps.flatMap((step) => step.whatIfs ?? [])
   return whatIfs.flatMap((whatIf) => {

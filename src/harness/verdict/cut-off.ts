@@ -67,12 +67,12 @@ export function findSeparatingFault(run: RunView, machine: string): ActiveFault 
   const { members, voters } = run.world.membership.current
   const leader = findReachableLeader(run)
   const peers = leader !== undefined ? [leader] : reachesMajority(run, machine) ? [] : voters
+  // A member that works cannot show that to an audit which does not reach it.
+  const works = run.healthProblems()?.every((problem) => problem.machine !== machine)
+  const ofClients = works ? listObstacles(run, listRoutes(run, 'operator', machine)) : []
   // A machine that has yet to join may know only one of the voters, and may need any name or port.
   const found = members.includes(machine)
-    ? [
-        ...listOnWayTo(run, machine, peers),
-        ...listObstacles(run, listRoutes(run, 'operator', machine)),
-      ]
+    ? [...listOnWayTo(run, machine, peers), ...ofClients]
     : listOnWayTo(run, machine, voters, listOnAnyRoute)
   return run.world.activeFaults.find((fault) => found.includes(fault))
 }

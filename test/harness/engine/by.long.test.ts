@@ -58,7 +58,9 @@ describe('an event of the boot', () => {
   ])('does not count after %s', (step) => {
     const { expectations } = run([`{ at: 10s, ${step} }`], `{ by: 20s, ${ELECTION} }`)
 
-    expect(expectations[0]?.actual).toMatch(/not after the first fault .* at 10s.*"since: 0s"/)
+    expect(expectations[0]?.actual).toMatch(
+      /nothing matched after the first fault .* at 10s.*"since: 0s"/,
+    )
   })
 
   test('does not count although the event recurs after the deadline', () => {

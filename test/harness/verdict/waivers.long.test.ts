@@ -134,12 +134,21 @@ describe('a machine without a running etcd', () => {
 test.each([
   ['the leader', '[[m1], [m3]]', 'cut-off'],
   ['another follower', '[[m2], [m3]]', undefined],
-  ['the clients', '[[operator], [m3]]', undefined],
-])('a follower is cut off only from its leader: a partition from %s', (_, groups, state) => {
-  const steps = ['{ at: 8s, etcdctl: move-leader $m1 }', `{ at: 11.9s, partition: ${groups} }`]
-  const run = finish(THREE, steps)
+  ['the clients', '[[operator], [m3]]', 'cut-off'],
+])(
+  'a follower is cut off only from its leader or its clients: a partition from %s',
+  (_, groups, state) => {
+    const steps = ['{ at: 8s, etcdctl: move-leader $m1 }', `{ at: 11.9s, partition: ${groups} }`]
+    const run = finish(THREE, steps)
 
-  expect([stateOf(run, 'm3'), stateOf(run, 'm1')]).toEqual([state, undefined])
+    expect([stateOf(run, 'm3'), stateOf(run, 'm1')]).toEqual([state, undefined])
+  },
+)
+
+test('a member that is cut off from its clients must still run', () => {
+  const steps = ['{ at: 8s, partition: [[operator], [m3]] }', '{ at: 11s, kill: m3 }']
+
+  expect(stateOf(finish(THREE, steps), 'm3')).toBeUndefined()
 })
 
 test('a follower has no waiver for a fault of its leader', () => {

@@ -53,7 +53,7 @@ export function observeHistory(
   const { count, lastMatch, discardedAt } = history
   const at = lastMatch === null ? '' : ` at ${formatTimeMs(lastMatch.t)}`
   if (count === 0 && discardedAt !== undefined) {
-    const actual = `it matched${at}, and not after the first fault or change of members, at ${formatTimeMs(discardedAt)}. If you mean that earlier match, add "since: 0s"`
+    const actual = `nothing matched after the first fault or change of members, at ${formatTimeMs(discardedAt)}. The match${at} is earlier, and would count only with "since: 0s"`
     return { actual, received: 'count: 0' }
   }
   switch (assertion.kind) {
