@@ -231,10 +231,10 @@ export function waiveRecovery(run: Simulation, check: RecoveryCheck): readonly W
     current.clusterId === null && run.scenario.discovery && waivers.some(isUnregistered)
   // A leader that is cut off only from its clients still serves the other members, except that those of
   // etcd 0.4 redirect their clients to it.
-  const lacksLeader = waivers.some(
-    ({ machine, state }) =>
-      machine === leader && (isEtcd04(run.scenario.etcdVersion) || state !== 'cut-off'),
-  )
+  const servesPeers =
+    !isEtcd04(run.scenario.etcdVersion) &&
+    ofSteps.some(({ machine, state }) => machine === leader && state === 'cut-off')
+  const lacksLeader = isWaived(leader) && !servesPeers
   if (isIncomplete || lacksLeader || !canElect(run, working)) return waivers
   return auditOthers(run, check, isWaived) ? waivers : []
 }

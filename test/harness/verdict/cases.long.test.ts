@@ -91,16 +91,17 @@ describe('a member that is isolated for good', () => {
   test.each([
     'delay: { from: "*", to: "*", by: 1ms }',
     'duplicate: { from: "*", to: "*", rate: 10% }',
-    'slow-disk: { machine: m2, by: 1ms }',
+    'slow-disk: { machine: m1, by: 1ms }',
     'firewall: { port: 22, action: drop }',
     'dns: { state: silent }',
-    'firewall: { to: leader, port: 2379, action: drop }',
+    'firewall: { to: m2, port: 2379, action: drop }',
   ])('nor does a lasting %s', (fault) => {
     const text = read('search-fail-waiver-hides-no-restart')
+      .replace('put: { key: a, value: b }', 'etcdctl: move-leader $m2')
       .replace('isolate: m1', `${fault}, allow-failure: true`)
       .replace('healthy: false', 'healthy: true')
 
-    expect(hasFailed(createSubject(text).run(0, [{ at: '20s', kill: 'm2' }]))).toBe(true)
+    expect(hasFailed(createSubject(text).run(0, [{ at: '20s', kill: 'm1' }]))).toBe(true)
   })
 })
 
