@@ -901,7 +901,7 @@ Machines and user-data:
     direction: stricter
     when: A unit requires a service of the image that etcdsim does not list
     etcd: Starts both
-    simulator: The service is not found. Add a unit of that name to the user-data
+    simulator: The service is not found until the scenario accepts it in `allow-skipped`
     evidence: source
   datasource-check:
     direction: safer

@@ -62,7 +62,7 @@ export function standInFiles(
   })
 }
 
-export const IDLE_SERVICE = '[Service]\nExecStart=/usr/bin/true\nRemainAfterExit=yes\n'
+const IDLE_SERVICE = '[Service]\nExecStart=/usr/bin/true\nRemainAfterExit=yes\n'
 
 /** Returns what `ignitionFiles` leaves out of `files`. See `ConfigFilesWritten`. */
 export function listOmissions(config: TypedStruct, files: ReadonlyMap<string, string>) {

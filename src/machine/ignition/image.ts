@@ -10,11 +10,12 @@ import {
   structListField,
   type TypedStruct,
 } from '../cloudinit/decode.ts'
+import type { ConfigFilesWritten } from '../cloudinit/event.ts'
 import { CONTAINER_LINUX, FEDORA_COREOS, FLATCAR, type Image, isReadOnly } from '../image/image.ts'
 import { baseName, findVolatileParent, isWithin, parentOf } from '../image/paths.ts'
 import type { ButanePath } from './butane-report.ts'
 import { readDataUrl } from './data-url.ts'
-import { type IgnitionFile, ignitionFiles, listOmissions, rootPath } from './files.ts'
+import { type IgnitionFile, ignitionFiles, rootPath } from './files.ts'
 import { SPEC_2_VERSIONS } from './spec2.ts'
 
 export const IMAGES_BY_VARIANT = { flatcar: FLATCAR, fcos: FEDORA_COREOS } as const
@@ -37,9 +38,11 @@ export function chooseImage(config: TypedStruct, version: string): ImageChoice {
         text.includes(name) &&
         !files.some(({ path, content }) => baseName(path) === name && content !== ''),
     )
-  if (/flatcar|etcd-wrapper/.test(text) || isNamed(FLATCAR, FEDORA_COREOS))
-    return { image: FLATCAR, disputed: [] }
-  if (isNamed(FEDORA_COREOS, FLATCAR)) return { image: FEDORA_COREOS, disputed: [] }
+  if (/flatcar|etcd-wrapper/.test(text)) return { image: FLATCAR, disputed: [] }
+  // A unit may be ordered after one that its image lacks, so names of both images decide nothing.
+  const namesFlatcar = isNamed(FLATCAR, FEDORA_COREOS)
+  if (namesFlatcar !== isNamed(FEDORA_COREOS, FLATCAR))
+    return { image: namesFlatcar ? FLATCAR : FEDORA_COREOS, disputed: [] }
   const refused = (image: Image) => findWriteErrors(config, image).map(({ path }) => path)
   const [onFlatcar, onFedora] = [refused(FLATCAR), refused(FEDORA_COREOS)]
   return onFlatcar.length > 0 && onFedora.length === 0
@@ -61,10 +64,9 @@ export const listBootFiles = (config: TypedStruct, image: Image): readonly Ignit
 
 /** Returns true if the config brings units in a way that is not simulated. */
 export function mayHaveOtherUnits(
-  config: TypedStruct,
+  { configs, omitted }: Pick<ConfigFilesWritten, 'configs' | 'omitted'>,
   files: ReadonlyMap<string, string>,
 ): boolean {
-  const { configs, omitted } = listOmissions(config, files)
   const isSource = (path: string) =>
     /^\/etc\/(extensions|containers\/systemd|systemd\/system-generators)\/|enabled-sysext/.test(
       path,
@@ -125,6 +127,12 @@ export function findWriteErrors(config: TypedStruct, image: Image): readonly Wri
   )
 }
 
+/** Returns the home directories that the config chooses, which `useradd` creates for their users. */
+export const listHomes = (config: TypedStruct): readonly string[] =>
+  structListField(structField(config, 'passwd'), 'users')
+    .filter((user) => !boolField(user, 'no_create_home'))
+    .flatMap((user) => stringField(user, 'home_dir') || [])
+
 export const listMountPoints = (config: TypedStruct): readonly string[] =>
   structListField(structField(config, 'storage'), 'filesystems')
     .map((filesystem) => stringField(filesystem, 'path'))
@@ -158,5 +166,8 @@ export function listPermissions(config: TypedStruct) {
   const given = listNodes(config, 'directories').filter(
     (one) => hasOwner(one) || (modeOf(one, 0o755) & 0o2) !== 0,
   )
-  return { rootOnly: closed.map(({ path }) => path), givenAway: given.map(({ path }) => path) }
+  return {
+    rootOnly: closed.map(({ path }) => path),
+    givenAway: [...given.map(({ path }) => path), ...listHomes(config)],
+  }
 }

@@ -20,27 +20,20 @@ import { updateHostState } from '../image/host-state.ts'
 import { imageOf } from '../image/image.ts'
 import { findVolatileParent } from '../image/paths.ts'
 import type { AgentStep, Supervisor } from '../systemd/state.ts'
-import { enableUnit, listMissingUnits } from '../systemd/unit.ts'
+import { enableUnit } from '../systemd/unit.ts'
 import { translateButane } from './butane.ts'
 import { type ButaneEntry, formatReportEntry, locateEntry } from './butane-report.ts'
-import {
-  IDLE_SERVICE,
-  type IgnitionFile,
-  listOmissions,
-  standInFiles,
-  storagePaths,
-  UNIT_DIRECTORY,
-} from './files.ts'
+import { type IgnitionFile, listOmissions, standInFiles, storagePaths } from './files.ts'
 import {
   chooseImage,
   findWriteErrors,
   IMAGES_BY_VARIANT,
   type ImageChoice,
   listBootFiles,
+  listHomes,
   listMountPoints,
   listNodes,
   listPermissions,
-  mayHaveOtherUnits,
 } from './image.ts'
 import { formatIgnitionReport, parseIgnition } from './read.ts'
 
@@ -95,29 +88,23 @@ export function runIgnition(
   }
   const written = listBootFiles(config, image)
   const files = new Map(written.map(({ path, content }) => [path, content]))
-  const { omitted, configs } = listOmissions(config, files)
-  // A system extension, a Quadlet or a referenced config may have a unit that the image lacks.
-  const assumed = (
-    mayHaveOtherUnits(config, files) ? listMissingUnits(files, systemd.specifiers) : []
-  ).map(({ name }) => ({ path: `${UNIT_DIRECTORY}/${name}`, content: IDLE_SERVICE }))
   system.emitTransient<ConfigFilesWritten>({
     kind: 'config.files-written',
     paths: storagePaths(config),
     userData: text,
     files,
     started: presetUnits(files),
-    omitted: [...omitted, ...assumed.map(({ path }) => path)],
-    configs,
+    ...listOmissions(config, files),
     skippedKeys,
     disputed,
     ...listPermissions(config),
   })
   const made = listNodes(config, 'directories', 'links').map(({ path }) => path)
-  const directories = [...made, ...listMountPoints(config)].filter(
+  const directories = [...made, ...listHomes(config), ...listMountPoints(config)].filter(
     (path) => !findVolatileParent(path),
   )
   updateHostState(system.disk, (state) => ({ ...state, directories }))
-  return writeFiles([...standInFiles(config, files), ...assumed, ...written], systemd)
+  return writeFiles([...standInFiles(config, files), ...written], systemd)
 }
 
 const emit = (system: InitSystem, event: ProvisioningEvent): void => system.emit(event)

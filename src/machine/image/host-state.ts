@@ -13,6 +13,8 @@ export interface Container {
   readonly isRunning: boolean
   /** `--rm`. */
   readonly removesItself: boolean
+  /** `--cidfile`, by which Podman's commands can refer to it. */
+  readonly idFiles: readonly string[]
 }
 
 export interface HostState {

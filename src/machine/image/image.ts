@@ -16,6 +16,10 @@ export interface Image {
   readonly releaseFile: string
   /** Unit files by path. */
   readonly units: Files
+  /** The services of other images that this one certainly lacks. Any other may only be missing from `units`. */
+  readonly absentUnits: readonly string[]
+  /** The directories that are links, with their targets. */
+  readonly links: Readonly<Record<string, string>>
   /** The files that Ignition replaces only with `overwrite`. */
   readonly files: readonly string[]
   /** The directories that exist for etcd, and that belong to its user. */
@@ -44,6 +48,8 @@ export const FLATCAR: Image = {
   name: 'Flatcar',
   releaseFile: '/usr/share/flatcar/release',
   units: FLATCAR_UNITS,
+  absentUnits: words('etcd.service etcd2.service fleet.service afterburn.service'),
+  links: { '/var/run': '/run' },
   // Source: tmpfiles.d in Flatcar's init and baselayout; the files that its documentation overwrites;
   // its issue 1207.
   files: words(`/etc/flatcar/update.conf /etc/coreos/update.conf /etc/hosts /etc/resolv.conf
@@ -74,6 +80,7 @@ export const CONTAINER_LINUX: Image = {
   name: 'Container Linux',
   releaseFile: '/usr/share/coreos/release',
   units: CONTAINER_LINUX_UNITS,
+  absentUnits: ['afterburn.service'],
   files: [],
   etcdDirectories: ['/var/lib/etcd', '/var/lib/etcd2'],
   runtimes: ['docker', 'rkt'],
@@ -86,6 +93,17 @@ export const FEDORA_COREOS: Image = {
   name: 'Fedora CoreOS',
   releaseFile: '/usr/lib/fedora-release',
   units: FEDORA_COREOS_UNITS,
+  absentUnits: words(`etcd.service etcd2.service fleet.service etcd-member.service
+    coreos-metadata.service locksmithd.service update-engine.service`),
+  links: {
+    '/home': '/var/home',
+    '/mnt': '/var/mnt',
+    '/opt': '/var/opt',
+    '/root': '/var/roothome',
+    '/srv': '/var/srv',
+    '/usr/local': '/var/usrlocal',
+    '/var/run': '/run',
+  },
   // Source: Fedora's packages setup, systemd-resolved, chrony and openssh-server.
   files: words(`/etc/hosts /etc/resolv.conf /etc/passwd /etc/group /etc/profile /etc/shells
     /etc/chrony.conf /etc/ssh/sshd_config`),
@@ -114,6 +132,18 @@ export function isReadOnly({ writable, hasImmutableRoot }: Image, path: string):
   return isIn(SYSTEM_DIRECTORIES) ? !isIn(writable) : hasImmutableRoot && !isIn(TOP_DIRECTORIES)
 }
 
+/** Returns a path, and its other spelling if it is below a link of the image or the target of one. */
+export function listSpellings({ links }: Image, written: string): readonly string[] {
+  const path = cleanPath(written)
+  const move = (from: string, to: string) =>
+    isWithin(path, from) ? to + path.slice(from.length) : []
+  const pairs = Object.entries(links)
+  return [
+    path,
+    ...pairs.flatMap(([link, target]) => [move(link, target), move(target, link)].flat()),
+  ]
+}
+
 /** Source: file-hierarchy(7). */
 const STANDARD_DIRECTORIES = [
   '/',
@@ -122,7 +152,7 @@ const STANDARD_DIRECTORIES = [
 ]
 /** Where an image has more than its table lists, though nothing for etcd. */
 const POPULATED =
-  /^\/(s?bin|boot|dev|etc|home|lib(64)?|oem|proc|root|run|sys|usr|var\/(cache|home|log|run|lib\/(docker|container\w+|rkt|systemd)))(\/|$)/
+  /^\/(s?bin|boot|dev|etc|home|lib(64)?|oem|proc|root|run|sys|usr|var\/(cache|home|lock|log|run|spool|lib\/(docker|container\w+|rkt|systemd)))(\/|$)/
 
 /** Returns whether the image has a file or a directory, or undefined if that is not known. */
 export function hasPath(image: Image, written: string): boolean | undefined {

@@ -128,7 +128,8 @@ ExecStart=/usr/bin/coreos-metadata --cmdline --attributes=/run/metadata/flatcar
     update-ca-certificates clean-ca-certificates update-ssh-keys-after-ignition update-engine-stub
     ignition-delete-config enable-oem-cloudinit audit-rules iptables-restore ip6tables-restore
     iptables-store ip6tables-store lvm2-activation lvm2-activation-early waagent vmtoolsd oem-gce
-    amazon-ssm-agent nvidia`),
+    amazon-ssm-agent nvidia addon-config@ addon-run@ remount-root remount-usr setup-nsswitch virtfs@
+    ssh-key-proc-cmdline logrotate packet-phone-home oem-gce-enable-oslogin iscsi-init mdadm tcsd`),
   cloudinitUnit('oem-cloudinit', 'Cloudinit from platform metadata'),
   // Ordered after oem-cloudinit: some providers run both, and they write the same files.
   cloudinitUnit(
@@ -180,7 +181,8 @@ ExecStart=/usr/bin/afterburn --cmdline --attributes=/run/metadata/afterburn
   ...idleUnits(`NetworkManager NetworkManager-wait-online NetworkManager-dispatcher chronyd chrony-wait
     zincati rpm-ostreed ostree-remount podman podman-restart podman-auto-update dbus-broker sshd-keygen@
     afterburn-sshkeys@ afterburn-checkin afterburn-firstboot-checkin coreos-update-ca-trust
-    coreos-ignition-firstboot-complete coreos-ignition-delete-config systemd-time-wait-sync`),
+    coreos-ignition-firstboot-complete coreos-ignition-delete-config systemd-time-wait-sync
+    coreos-platform-chrony-config coreos-populate-lvmdevices`),
   ...COMMON_UNITS,
 ])
 
@@ -194,10 +196,13 @@ function daemons(names: string): readonly UnitFile[] {
     ])
 }
 
-/** Services that are active at once, without a process. */
 function idleUnits(names: string): readonly UnitFile[] {
-  const content = '[Service]\nRemainAfterExit=yes\nExecStop=/usr/bin/true\n'
-  return names.split(/\s+/).map((name) => [`${FOLDER}/${name}.service`, content])
+  return names.split(/\s+/).map((name) => idleUnit(`${name}.service`))
+}
+
+/** Returns a service that is active at once, without a process. */
+export function idleUnit(name: string): UnitFile {
+  return [`${FOLDER}/${name}`, '[Service]\nRemainAfterExit=yes\nExecStop=/usr/bin/true\n']
 }
 
 /**

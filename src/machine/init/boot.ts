@@ -31,7 +31,7 @@ import {
 import { untilStartLimit } from '../systemd/service.ts'
 import { type AgentStep, findUnit, type Supervisor, type Systemd } from '../systemd/state.ts'
 import type { UnitDefinition } from '../systemd/unit.ts'
-import { isDetached } from './container.ts'
+import { isDetached, startsInBackground } from './container.ts'
 import { toEtcdCommand } from './etcd-command.ts'
 import { type EtcdService, installEtcdService } from './etcd-service.ts'
 import { cleanUp, resetHost } from './host-commands.ts'
@@ -139,7 +139,9 @@ function createSupervisor(state: InitState, system: InitSystem): Supervisor {
         system,
       ),
     staysInForeground: (unit, command) =>
-      !isDetached(command) && toEtcdCommand(command, unit, files) !== undefined,
+      !isDetached(command) &&
+      !startsInBackground(command) &&
+      toEtcdCommand(command, unit, files) !== undefined,
     cleanUp: (unit, stage) => cleanUp(stage, { unit, files, disk: system.disk }),
   }
 }

@@ -12,7 +12,7 @@ import {
   stopContainers,
   updateHostState,
 } from '../image/host-state.ts'
-import { type Files, hasPath, imageOf, isReadOnly } from '../image/image.ts'
+import { type Files, hasPath, imageOf, isReadOnly, listSpellings } from '../image/image.ts'
 import { findVolatileParent, isWithin, parentOf } from '../image/paths.ts'
 import { type Command, expandCommand } from '../systemd/commands.ts'
 import { isMasked, listConfiguredUnits, type UnitDefinition } from '../systemd/unit.ts'
@@ -33,7 +33,7 @@ import {
 } from './container-options.ts'
 import { isStockFile } from './interference.ts'
 import { loadUnits, withOptionalFiles } from './setup.ts'
-import { isLeftToSkipped, mayChangePath } from './unit-commands.ts'
+import { isLeftToSkipped, isNamedByScript, mayChangePath } from './unit-commands.ts'
 
 export interface Host {
   readonly unit: UnitDefinition
@@ -99,12 +99,14 @@ export function resetHost(disk: Disk): void {
 
 /** Returns undefined if it is not known whether a path exists. */
 function pathExists(path: string, { unit, files, disk }: Host): boolean | undefined {
+  const spellings = listSpellings(imageOf(files), path)
+  const isInside = (one: string) => spellings.some((spelling) => isWithin(one, spelling))
   const isOwn = [...files.keys(), ...readHostState(disk).directories, ...unit.directories].some(
-    (one) => isWithin(one, path),
+    isInside,
   )
-  if (mayChangePath(cleanPath(path), unit, files)) return undefined
+  if (mayChangePath(path, unit, files)) return undefined
   const ofUnits = loadUnits(listConfiguredUnits(files), files).flatMap((one) => one.directories)
-  if (!isOwn && ofUnits.some((one) => isWithin(one, path))) return undefined
+  if (!isOwn && ofUnits.some(isInside)) return undefined
   return isOwn || hasPath(imageOf(files), path)
 }
 
@@ -145,8 +147,12 @@ function createContainer(
   const { runtime, verb } = call
   const { options } = parseOptions(call.args)
   for (const path of valuesOf(options, '--env-file')) {
+    // Ignition's links count among the directories.
     const isMissing =
-      !files.has(path) && !isStockFile(path, files) && !mayChangePath(path, unit, files)
+      !files.has(path) &&
+      !isStockFile(path, files) &&
+      !readHostState(disk).directories.includes(path) &&
+      !mayChangePath(path, unit, files)
     const error = isMissing
       ? runtimeError(runtime, `open ${path}: no such file or directory`)
       : checkEnvironmentFile(runtime, path, files.get(path) ?? '')
@@ -156,11 +162,12 @@ function createContainer(
   if (terminalError !== undefined) return terminalError
   for (const { source = '', createsSource } of listVolumes(options)) {
     if (!source.startsWith('/') || pathExists(source, host) !== false) continue
-    if (runtime === 'podman')
-      return runtimeError(runtime, `statfs ${source}: no such file or directory`)
-    const problem = `invalid mount config for type "bind": bind source path does not exist: ${source}`
-    if (!createsSource) return runtimeError(runtime, `${FROM_DAEMON}${problem}`)
-    addDirectory(source, disk)
+    const problem =
+      runtime === 'podman'
+        ? `statfs ${source}: no such file or directory`
+        : `${FROM_DAEMON}invalid mount config for type "bind": bind source path does not exist: ${source}`
+    if (runtime === 'docker' && createsSource) addDirectory(source, disk)
+    else if (!isNamedByScript(source, files)) return runtimeError(runtime, problem)
   }
   const etcd = unwrapEtcdContainer(command, withOptionalFiles(unit), files)
   const name = valuesOf(options, '--name').at(-1)
@@ -181,6 +188,7 @@ function createContainer(
     unit: isDetached && (etcd === undefined || unit.type === 'oneshot') ? '' : unit.name,
     isRunning: verb === 'run',
     removesItself: isOn(options, '--rm'),
+    idFiles: valuesOf(options, '--cidfile'),
   }
   const hasEnded = verb === 'run' && (etcd?.error !== undefined || !(isDetached || isMain))
   updateHostState(disk, (state) => {
@@ -221,8 +229,10 @@ function controlContainers(
     return !arg.startsWith('-') && !isValue
   })
   const own = readHostState(host.disk).containers.filter((one) => one.runtime === runtime)
+  const idFiles = args.map((arg) => arg.replace('--cidfile=', ''))
+  const byId = own.filter((one) => one.idFiles.some((path) => idFiles.includes(path)))
   const isForAll = verb !== 'start' && hasSwitch('a', 'all')
-  const errors = (isForAll ? own.map(({ name }) => name) : names).flatMap((name) => {
+  const errors = [...names, ...(isForAll ? own : byId).map(({ name }) => name)].flatMap((name) => {
     const container = own.find((one) => one.name === name)
     const isSame = (one: Container) => one.runtime === runtime && one.name === name
     const findProblem = (): string | undefined => {

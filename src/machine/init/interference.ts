@@ -15,7 +15,12 @@ type Files = ReadonlyMap<string, string>
 type Units = readonly UnitDefinition[]
 
 export const isStockFile = (path: string, files: Files): boolean =>
-  ['/etc/environment', ...imageOf(files).metadata.files].includes(path)
+  [
+    '/etc/environment',
+    '/etc/os-release',
+    '/usr/lib/os-release',
+    ...imageOf(files).metadata.files,
+  ].includes(path)
 
 /** Returns the data directories that the units set for etcd, as paths of the host. */
 export const listDataDirs = (units: Units, files: Files): readonly string[] =>

@@ -1,19 +1,21 @@
 // Finds what decides whether etcd starts, and depends on more than the simulation knows: the
-// permissions of its user, the programs of the image, and settings that are not read.
+// permissions of its user, the programs and units of the image, and settings that are not read.
 
 import { readSetting } from '../../base/text/flag-variable.ts'
 import type { ConfigFilesWritten } from '../cloudinit/event.ts'
-import { CONTAINER_LINUX, type Files, imageOf } from '../image/image.ts'
-import { isWithin } from '../image/paths.ts'
+import { mayHaveOtherUnits } from '../ignition/image.ts'
+import { CONTAINER_LINUX, type Files, hasPath, imageOf } from '../image/image.ts'
+import { isWithin, listPaths } from '../image/paths.ts'
 import { EMPTY_SPECIFIERS } from '../systemd/specifiers.ts'
-import { isMasked, type UnitDefinition } from '../systemd/unit.ts'
+import { isMasked, loadUnit, type UnitDefinition } from '../systemd/unit.ts'
 import { FILE_FLAGS, readEffectiveSetting, unwrapEtcdContainer } from './container.ts'
+import { listVolumes, parseOptions, toRuntimeCall } from './container-options.ts'
 import { toEtcdCommand } from './etcd-command.ts'
 import { findRuntime } from './host-commands.ts'
 import { listDataDirs } from './interference.ts'
 import type { Omission } from './omission.ts'
-import { listMainCommands, withOptionalFiles } from './setup.ts'
-import { listAssignments, listCommands } from './unit-commands.ts'
+import { listMainCommands, SPECIFIERS, withOptionalFiles } from './setup.ts'
+import { isNamedByScript, listAssignments, listCommands, mayChangePath } from './unit-commands.ts'
 
 /** Examines a unit that runs etcd. `related` has that unit and its dependencies. */
 export function examinePreconditions(
@@ -24,6 +26,8 @@ export function examinePreconditions(
   return [
     ...examinePermissions(unit, related, machine),
     ...examineRuntime(unit, machine),
+    ...examineRequirements(related, machine),
+    ...examineVolumes(unit, related, machine),
     ...examineSpecifiers(unit, machine.files),
   ]
 }
@@ -119,6 +123,62 @@ function examineRuntime(
       fix: 'Leave it as the image has it',
     }))
   })
+}
+
+/** The table of an image is not complete, and a missing service may also be an alias. */
+function examineRequirements(
+  related: readonly UnitDefinition[],
+  machine: ConfigFilesWritten,
+): readonly Omission[] {
+  const { files } = machine
+  const image = imageOf(files)
+  const aliases = related
+    .flatMap((unit) => listAssignments(unit, files))
+    .flatMap(({ key, value }) => (key === 'Alias' ? value.split(/\s+/) : []))
+  const isAbsent = (name: string) =>
+    image.absentUnits.includes(name) &&
+    !aliases.includes(name) &&
+    !mayHaveOtherUnits(machine, files)
+  return related
+    .flatMap(({ requires }) => requires)
+    .filter((name) => loadUnit(name, files, SPECIFIERS) === undefined && !isAbsent(name))
+    .filter((name) => machine.omitted.every((path) => !path.endsWith(`/system/${name}`)))
+    .map((item) => ({
+      item,
+      what: `the required ${item}, which ${image.name} is not known to have,`,
+      fix: 'Correct its name or define it. Accept it only if your machines have it',
+    }))
+}
+
+/** A script that no unit runs, but perhaps an installer over SSH, may create the source of a bind mount. */
+function examineVolumes(
+  unit: UnitDefinition,
+  related: readonly UnitDefinition[],
+  { files, paths, givenAway }: ConfigFilesWritten,
+): readonly Omission[] {
+  const made = related.flatMap((one) => [
+    ...one.directories,
+    ...listAssignments(one, files)
+      .flatMap((line) => listCommands(line, one, files))
+      .flatMap(({ program, args }) => (program === 'mkdir' ? listPaths(args.join(' ')) : [])),
+  ])
+  const isKnown = (path: string) =>
+    hasPath(imageOf(files), path) !== false ||
+    [...paths, ...givenAway, ...made].some((one) => isWithin(one, path))
+  return listMainCommands(unit, files)
+    .flatMap((command) => toRuntimeCall(command) ?? [])
+    .flatMap(({ runtime, args }) =>
+      listVolumes(parseOptions(args).options).filter(
+        ({ createsSource }) => runtime === 'podman' || !createsSource,
+      ),
+    )
+    .flatMap(({ source = '' }) => (source.startsWith('/') && !isKnown(source) ? source : []))
+    .filter((path) => isNamedByScript(path, files) && !mayChangePath(path, unit, files))
+    .map((item) => ({
+      item,
+      what: `that a script creates ${item}, which ${unit.name} mounts,`,
+      fix: 'Create it in the user-data, or with mkdir -p',
+    }))
 }
 
 function examineSpecifiers(unit: UnitDefinition, files: Files): readonly Omission[] {

@@ -98,7 +98,10 @@ function listMissingFiles(
 const DOCKER_BRIDGE = '172.17.0.1'
 
 const usesDocker = (unit: UnitDefinition, files: ReadonlyMap<string, string>): boolean =>
-  [unit, ...loadUnits([...unit.requires, ...unit.wants, ...unit.after], files)].some(
+  [
+    unit,
+    ...loadUnits([...unit.requires, ...unit.wants, ...unit.after, 'multi-user.target'], files),
+  ].some(
     ({ name, commands, preCommands }) =>
       name === 'docker.service' ||
       [...preCommands, ...commands].some((line) => findRuntime(line, files) === 'docker'),

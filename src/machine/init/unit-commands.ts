@@ -1,6 +1,6 @@
 // Lists what user-data's units ask for, and finds out whether a skipped command concerns something.
 
-import { type Files, hasPath, imageOf } from '../image/image.ts'
+import { type Files, hasPath, imageOf, listSpellings } from '../image/image.ts'
 import { listPaths, overlaps } from '../image/paths.ts'
 import { type Command, expandCommand, parseCommands } from '../systemd/commands.ts'
 import { listConfiguredUnits, listUnitFiles, type UnitDefinition } from '../systemd/unit.ts'
@@ -79,12 +79,21 @@ export function isLeftToSkipped(
   )
 }
 
+const namesPath = (text: string, path: string, files: Files): boolean =>
+  listSpellings(imageOf(files), path).some((spelling) =>
+    listPaths(text).some(
+      (one) =>
+        one === spelling || (overlaps(one, spelling) && hasPath(imageOf(files), one) !== true),
+    ),
+  )
+
+/** Returns true if a script of the user-data names a path, whether or not a unit runs it. */
+export const isNamedByScript = (path: string, files: Files): boolean =>
+  [...files.values()].some((text) => text.startsWith('#!') && namesPath(text, path, files))
+
 /** Returns true if a skipped command, a rule of tmpfiles.d or a mount may create or remove a path. */
 export function mayChangePath(path: string, unit: UnitDefinition, files: Files): boolean {
-  const isNamed = (text: string) =>
-    listPaths(text).some(
-      (one) => one === path || (overlaps(one, path) && hasPath(imageOf(files), one) !== true),
-    )
+  const isNamed = (text: string) => namesPath(text, path, files)
   return (
     [...files].some(
       ([file, text]) => /\/tmpfiles\.d\/|\.mount$|\/fstab$/.test(file) && isNamed(text),

@@ -22,9 +22,9 @@ export function lintButaneUnits(
 ): readonly UnitIssue[] {
   const units = structListField(structField(config, 'systemd'), 'units')
   const files = new Map(listBootFiles(config, image).map(({ path, content }) => [path, content]))
-  const { omitted } = listOmissions(config, files)
+  const { omitted, configs } = listOmissions(config, files)
   const isWritten = (unit: string) =>
-    mayHaveOtherUnits(config, files) || omitted.map(baseName).includes(unit)
+    mayHaveOtherUnits({ omitted, configs }, files) || omitted.map(baseName).includes(unit)
   const unitIssues = units.flatMap((unit, position) => {
     const name = stringField(unit, 'name')
     // Only the sections of service units are known to the parser.

@@ -1,4 +1,5 @@
 import { imageOf } from '../image/image.ts'
+import { idleUnit } from '../image/stock-units.ts'
 import { findUnit, isUp, type Job, log, type Supervisor, type Unit } from './state.ts'
 import { loadUnit } from './unit.ts'
 
@@ -66,9 +67,17 @@ const areInConflict = ({ definition: one }: Unit, { definition: other }: Unit): 
 export const isRequiredBy = (unit: Unit, other: Unit): boolean =>
   other.definition.requires.includes(unit.definition.name)
 
-/** Loads a unit on its first reference. Returns undefined if it does not exist. */
+/**
+ * Loads a unit on its first reference. Returns undefined if it does not exist. A service that the
+ * scenario accepts counts as part of the image.
+ */
 function readUnit(systemd: Supervisor, name: string): Unit | undefined {
-  const definition = loadUnit(name, systemd.files, systemd.specifiers)
+  const { files, specifiers, system } = systemd
+  const definition =
+    loadUnit(name, files, specifiers) ??
+    (system.allowsSkipped(name)
+      ? loadUnit(name, new Map([...files, idleUnit(name)]), specifiers)
+      : undefined)
   if (definition === undefined) return undefined
   const unit: Unit = {
     definition,

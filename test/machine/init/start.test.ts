@@ -32,6 +32,9 @@ interface Machine {
   readonly target?: string
   readonly files?: readonly object[]
   readonly directories?: readonly object[]
+  readonly links?: readonly object[]
+  readonly users?: readonly object[]
+  readonly accepted?: readonly string[]
   readonly units?: readonly object[]
   readonly steps?: readonly Step[]
   /** Replaces all but `steps`. */
@@ -40,24 +43,30 @@ interface Machine {
 
 function toUserData(machine: Machine): string {
   const { kv = ETCD, variant = 'flatcar', target = 'multi-user', units = [] } = machine
-  const { files = [], directories = [] } = machine
+  const { files = [], directories = [], links = [], users } = machine
   const contents = `[Install]\nWantedBy=${target}.target\n[Service]\nRestart=always\nRestartSec=3\n${kv}\n`
-  const storage = files.length + directories.length > 0 ? { files, directories } : undefined
+  const storage =
+    [...files, ...directories, ...links].length > 0 ? { files, directories, links } : undefined
   const systemd = { units: [{ name: 'kv.service', enabled: true, contents }, ...units] }
   return (
-    machine.userData ?? stringify({ variant, version: '1.1.0', storage, systemd }, { lineWidth: 0 })
+    machine.userData ??
+    stringify(
+      { variant, version: '1.1.0', storage, systemd, passwd: users && { users } },
+      { lineWidth: 0 },
+    )
   )
 }
 
 /** Returns whether etcd is healthy at the end, the journal, and the items that are skipped. */
 function boot(machine: Machine) {
-  const { steps = [] } = machine
+  const { steps = [], accepted } = machine
   const end = steps.length === 0 ? '5s' : '14s'
   const { failures, warnings, trace } = runScenario(
     scenario({
       'etcd-version': '3.5',
       cluster: { size: 1, 'user-data': `${toUserData(machine)}\n` },
       steps: [...steps],
+      ...(accepted && { 'allow-skipped': [...accepted] }),
       expect: [{ at: end, healthy: true }],
       duration: end,
     }),
@@ -111,6 +120,11 @@ const wrapper = (lines: string) => ({
   files: CERTIFICATES,
 })
 const withEnvironment = (text: string, kv: string) => ({ kv, files: [file('/etc/kv.env', text)] })
+const forking = (verb: string): Machine => ({
+  kv: `Type=forking\nTimeoutSec=3\n${podman('--name kv').replace('ExecStart=/usr/bin/podman run', 'ExecStartPre=/usr/bin/podman create')}\nExecStart=/usr/bin/podman ${verb} kv`,
+  variant: 'fcos',
+})
+const ON_BRIDGE = `${ETCD} --listen-client-urls=http://172.17.0.1:2379,http://10.10.10.1:2379 --advertise-client-urls=http://10.10.10.1:2379`
 const BAD = 'ETCD_HEARTBEAT_INTERVAL=x'
 
 /** The line of the journal, a machine whose etcd fails with it, and one whose etcd runs. */
@@ -173,6 +187,30 @@ const PAIRS: readonly (readonly [string, Machine, Machine])[] = [
     'Unit a.service not found',
     { userData: cloudConfig('/etc/a', '[Unit]\nRequires=a.service') },
     { userData: cloudConfig('/etc/a', '[Unit]\nRequires=systemd-networkd-wait-online.service') },
+  ],
+  [
+    'statfs /srv/kv',
+    { kv: podman('-v /srv/kv:/a'), variant: 'fcos', directories: [{ path: '/var/opt/kv' }] },
+    { kv: podman('-v /srv/kv:/a'), variant: 'fcos', directories: [{ path: '/var/srv/kv' }] },
+  ],
+  [
+    'statfs /var/lib/etcd',
+    {
+      kv: container('podman', ''),
+      variant: 'fcos',
+      users: [{ name: 'kv', home_dir: '/var/lib/etcd', no_create_home: true }],
+    },
+    {
+      kv: container('podman', '--user kv --env-file /etc/os-release'),
+      variant: 'fcos',
+      users: [{ name: 'kv', home_dir: '/var/lib/etcd' }],
+    },
+  ],
+  ['start operation timed out', forking('start -a'), forking('start')],
+  [
+    'cannot assign requested address',
+    { kv: ON_BRIDGE },
+    { kv: ON_BRIDGE, units: [{ name: 'docker.service', enabled: true }] },
   ],
   [
     'Cannot connect to the Docker daemon',
@@ -362,8 +400,34 @@ describe('what is not certain is skipped, and fails nothing else', () => {
     ['docker.socket', { kv: docker(''), units: [{ name: 'docker.socket', mask: true }] }],
     ['/usr/local/bin/a', { userData: ignition('/usr/local/bin/a') }],
     [
-      '/etc/systemd/system/a.service',
-      { kv: `${ETCD}\n[Unit]\nRequires=a.service`, files: [file('/etc/extensions/a.raw')] },
+      '/var/lib/etcd',
+      {
+        kv: container('podman', ''),
+        variant: 'fcos',
+        files: [file('/opt/layout', '#!/bin/sh\nmkdir -p /var/lib/etcd')],
+      },
+    ],
+    ['quay.io/coreos/etcd:v3.0.2', { kv: docker('', '').replace('3.5.30', '3.0.2') }],
+    [
+      '--cidfile',
+      {
+        kv: `${podman('--name kv --cidfile=%t/id')}\nExecStopPost=/usr/bin/podman rm -f --cidfile %t/id`,
+        variant: 'fcos',
+        steps: REBOOT,
+      },
+    ],
+    [
+      '/usr/local/bin/a',
+      {
+        userData: ignition('/usr/local/bin/a').replace(
+          '[Install]',
+          '[Unit]\\nAfter=systemd-networkd.service chronyd.service\\n[Install]',
+        ),
+      },
+    ],
+    [
+      '/etc/kv.env',
+      { kv: docker('--env-file /etc/kv.env'), links: [{ path: '/etc/kv.env', target: '/etc/a' }] },
     ],
     ['/var/lib/kv', { kv: 'User=etcd\nExecStart=/usr/bin/etcd --data-dir=/var/lib/kv' }],
     [
@@ -386,6 +450,31 @@ describe('what is not certain is skipped, and fails nothing else', () => {
     { kv: docker('--user 1000'), directories: [{ path: '/var/lib/etcd', user: { id: 1000 } }] },
   ])('a user that owns the data directory is no item (%#)', (machine) => {
     expect(boot(machine)).toMatchObject({ isHealthy: true, items: [] })
+  })
+})
+
+describe('a required service that is not known', () => {
+  const requires = (name: string) => `${ETCD}\n[Unit]\nRequires=${name}`
+
+  test.each<readonly [string, Machine]>([
+    ['a.service', { kv: requires('a.service') }],
+    ['a.service', { userData: cloudConfig('/etc/a', '[Unit]\nRequires=a.service') }],
+    ['fleet.service', { kv: requires('fleet.service'), files: [file('/etc/extensions/a.raw')] }],
+  ])('%s is an item, and exists once it is accepted (%#)', (item, machine) => {
+    expect(boot(machine)).toMatchObject({ isHealthy: false, items: [item] })
+    expect(boot({ ...machine, accepted: [item] })).toMatchObject({ isHealthy: true, items: [] })
+  })
+
+  test('is no item if the image certainly lacks it', () => {
+    expect(boot({ kv: requires('fleet.service') })).toMatchObject({ isHealthy: false, items: [] })
+  })
+
+  test.each(['docker', 'docker.service,', 'a.servce'])('"%s" is ignored as invalid', (name) => {
+    expect(boot({ kv: requires(name) })).toMatchObject({
+      isHealthy: true,
+      items: [],
+      journal: expect.stringContaining(`Failed to add dependency on ${name}, ignoring`),
+    })
   })
 })
 
