@@ -23,8 +23,11 @@ export const WRAPPERS = [
   'nohup',
 ]
 
-/** Returns the item of `allow-skipped` for a command in etcd's unit. Other arguments are another item. */
+/**
+ * Returns the item of `allow-skipped` for a command in etcd's unit. Other arguments are another item.
+ * It does not end in white space, which a scenario's items lose.
+ */
 export const itemOfCommand = (
   key: string,
   { path, args }: Pick<Command, 'path' | 'args'>,
-): string => `${key}=${[path, ...args].join(' ')}`
+): string => `${key}=${[path, ...args].join(' ')}`.trimEnd()

@@ -3,6 +3,7 @@
 
 import { readSetting } from '../../base/text/flag-variable.ts'
 import type { ConfigFilesWritten } from '../cloudinit/event.ts'
+import { isForIgnition } from '../cloudinit/user-data.ts'
 import { mayHaveOtherUnits } from '../ignition/image.ts'
 import { CONTAINER_LINUX, type Files, hasPath, imageOf } from '../image/image.ts'
 import { isWithin, listPaths } from '../image/paths.ts'
@@ -26,7 +27,7 @@ export function examinePreconditions(
   return [
     ...examinePermissions(unit, related, machine),
     ...examineRuntime(unit, machine),
-    ...examineRequirements(related, machine),
+    ...examineRequirements(unit, related, machine),
     ...examineVolumes(unit, related, machine),
     ...examineSpecifiers(unit, machine.files),
   ]
@@ -127,10 +128,16 @@ function examineRuntime(
 
 /** The table of an image is not complete, and a missing service may also be an alias. */
 function examineRequirements(
+  unit: UnitDefinition,
   related: readonly UnitDefinition[],
   machine: ConfigFilesWritten,
 ): readonly Omission[] {
-  const { files } = machine
+  const { files, started, userData } = machine
+  // coreos-cloudinit stops at the first unit that is not found.
+  const position = isForIgnition(userData) ? -1 : started.indexOf(unit.name)
+  const earlier = started
+    .slice(0, Math.max(position, 0))
+    .filter((name) => name.endsWith('.service'))
   const image = imageOf(files)
   const aliases = related
     .flatMap((unit) => listAssignments(unit, files))
@@ -139,13 +146,12 @@ function examineRequirements(
     image.absentUnits.includes(name) &&
     !aliases.includes(name) &&
     !mayHaveOtherUnits(machine, files)
-  return related
-    .flatMap(({ requires }) => requires)
+  return [...earlier, ...related.flatMap(({ requires }) => requires)]
     .filter((name) => loadUnit(name, files, SPECIFIERS) === undefined && !isAbsent(name))
     .filter((name) => machine.omitted.every((path) => !path.endsWith(`/system/${name}`)))
     .map((item) => ({
       item,
-      what: `the required ${item}, which ${image.name} is not known to have,`,
+      what: `the service ${item}, which ${image.name} is not known to have,`,
       fix: 'Correct its name or define it. Accept it only if your machines have it',
     }))
 }

@@ -459,6 +459,15 @@ describe('a required service that is not known', () => {
   test.each<readonly [string, Machine]>([
     ['a.service', { kv: requires('a.service') }],
     ['a.service', { userData: cloudConfig('/etc/a', '[Unit]\nRequires=a.service') }],
+    [
+      'a.service',
+      {
+        userData: cloudConfig('/etc/a').replace(
+          '  units:\n',
+          '  units:\n    - { name: a.service, command: start }\n',
+        ),
+      },
+    ],
     ['fleet.service', { kv: requires('fleet.service'), files: [file('/etc/extensions/a.raw')] }],
   ])('%s is an item, and exists once it is accepted (%#)', (item, machine) => {
     expect(boot(machine)).toMatchObject({ isHealthy: false, items: [item] })
@@ -476,6 +485,14 @@ describe('a required service that is not known', () => {
       journal: expect.stringContaining(`Failed to add dependency on ${name}, ignoring`),
     })
   })
+})
+
+test('the item of a command can be accepted if its last argument is empty', () => {
+  const machine = { kv: `ExecStartPre=/usr/bin/logger \${UNSET}\n${ETCD}` }
+  const { items } = boot(machine)
+
+  expect(items).toHaveLength(1)
+  expect(boot({ ...machine, accepted: items.map(String) }).items).toEqual([])
 })
 
 test('the journal names an assignment that systemd ignores, without its value', () => {
