@@ -19,6 +19,7 @@ const FAILED_CHECKS: Readonly<Record<string, string>> = {
   'fail-by-ttl-too-long-with-reboot-04': 'store',
   'fail-member-never-joined': 'healthy',
   'fail-mild-reorder': 'exit',
+  'fail-service-refuses-and-a-machine-is-missing': 'no-cluster',
   'fail-unit-erases-data': 'not-simulated',
 }
 
