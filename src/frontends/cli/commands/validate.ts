@@ -1,15 +1,10 @@
 import type { Issue } from '../../../base/errors.ts'
 import { SimError } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
-import { minutes } from '../../../base/time.ts'
 import { DEFAULT_ETCD_VERSION } from '../../../base/version.ts'
-import { mentionsNotSimulated } from '../../../etcd/server/options/not-simulated.ts'
-import { NOT_SIMULATED_FLAGS } from '../../../etcd/v04/options/flag-table.ts'
 import type { NotSimulatedWarning } from '../../../harness/engine/not-simulated.ts'
-import { Simulation } from '../../../harness/engine/simulation.ts'
 import { IncludedFiles, readDocument } from '../../../harness/files/load-scenario.ts'
 import { scenario as buildScenario } from '../../../harness/scenario/build.ts'
-import { hasUserData } from '../../../harness/scenario/launches.ts'
 import { detectDocumentKind, lintDocument } from '../../../harness/scenario/lint-document.ts'
 import { parseScenario } from '../../../harness/scenario/parse.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
@@ -19,6 +14,7 @@ import { runCloudinitValidator } from '../../../machine/cloudinit/validate.ts'
 import { runButane } from '../../../machine/ignition/butane.ts'
 import { readSetup } from '../../../machine/init/setup.ts'
 import { renderIssue } from '../error-handler.ts'
+import { BOOT_TIME_US, probeSkipped } from '../probe-skipped.ts'
 import { isTraceFile } from '../saved-trace.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
@@ -139,9 +135,6 @@ function describeUnsupported(file: string, format: string, hint: string): Issue 
   }
 }
 
-/** How long a machine may take from its boot to the start of etcd. */
-const BOOT_TIME_US = minutes(2)
-
 /**
  * Warns about the settings in a scenario or user-data that are not simulated. Only a simulation
  * shows which settings take effect, so one is run if the file may have such a setting.
@@ -152,18 +145,7 @@ function findNotSimulatedSettings(file: string, raw: string): readonly Issue[] {
       detectDocumentKind(raw) === 'scenario'
         ? parseScenario(raw, { file, read: new IncludedFiles(file).read })
         : provisionOneMachine(file, raw)
-    const { machines, steps, endsAt, allowedSkips } = scenario
-    const settings = JSON.stringify([machines, steps.map(({ actions }) => actions)])
-    // The files of user-data can be encoded, so its text does not show which settings it has.
-    const mayWarn = hasUserData(scenario) || mayHaveNotSimulated(settings)
-    if (allowedSkips === undefined && !mayWarn) return []
-    const lastAt = Math.max(
-      ...steps.map(({ at }) => at),
-      ...machines.map(({ bootAt }) => bootAt ?? 0),
-    )
-    const simulation = Simulation.start({ ...scenario, expect: [] })
-    simulation.runUntil(Math.min(endsAt, lastAt + BOOT_TIME_US))
-    const { warnings, unusedItems } = simulation.parts.notSimulated
+    const { warnings = [], unusedItems = [] } = probeSkipped(scenario) ?? {}
     const unused = scenario.saved === undefined ? unusedItems : []
     return [...warnings, ...unused].map((warning) => toIssue(file, warning))
   } catch (thrown) {
@@ -191,13 +173,6 @@ function provisionOneMachine(userDataFile: string, userData: string): Scenario {
   const machines = scenario.machines.map((machine) => ({ ...machine, userData, userDataFile }))
   return { ...scenario, machines }
 }
-
-/** Matches the flags of etcd 0.4 that are not simulated, also as variables and keys. */
-const NOT_SIMULATED_ON_04 = new RegExp(NOT_SIMULATED_FLAGS.join('|').replaceAll('-', '[-_]'), 'i')
-
-/** Any data directory may be one that a reboot empties. */
-const mayHaveNotSimulated = (text: string): boolean =>
-  /data[-_]dir/i.test(text) || mentionsNotSimulated(text) || NOT_SIMULATED_ON_04.test(text)
 
 const toIssue = (file: string, warning: NotSimulatedWarning): Issue => ({
   severity: 'warning',

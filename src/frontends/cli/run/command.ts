@@ -8,13 +8,12 @@
 import { throwIssue } from '../../../base/errors.ts'
 import type { Micros } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
-import { isNotSimulated } from '../../../harness/engine/failure.ts'
 import { packageVersion } from '../../../harness/files/package.ts'
-import { runScenario } from '../../../harness/run/run.ts'
 import { isStrictRun } from '../../../harness/verdict/verdict.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { formatSkipped, formatWarnings, renderIssues } from '../error-handler.ts'
 import { type LoadedScenarios, openScenarios } from '../open-scenario.ts'
+import { probeSkipped } from '../probe-skipped.ts'
 import { reportSearch } from '../report-search.ts'
 import { listReportFiles, openReporters, type ReporterSpec } from '../reporters/open-reporter.ts'
 import { builtinScenarioFiles } from '../scenario-files.ts'
@@ -175,14 +174,15 @@ async function runOnce(
 /** A search of a scenario that skips something which it has not accepted fails once, and not for each seed. */
 function limitIfNotSimulated(
   request: ScenarioRequest,
-  { search, extensions, bugs }: RunSettings,
+  { search }: RunSettings,
   { seeds }: RunCommandOptions,
 ): ScenarioRequest {
   const { scenario } = request
   const [seed, another] = seeds === undefined ? [] : iterateSeeds(seeds)
   if (!search || scenario.fuzz || request.seed || !seed || !another) return request
-  const { failures } = runScenario(scenario, { ...loadExtensions(extensions, bugs), seed })
-  return failures.some(isNotSimulated) ? { scenario, seed } : request
+  // Injected bugs change no setting, and those of a module are not known here.
+  const skipped = probeSkipped({ ...scenario, seed, bugs: [] })
+  return skipped?.listFailures(0, true).length ? { scenario, seed } : request
 }
 
 /**
