@@ -21,7 +21,7 @@ import { referencedHosts } from '../../world/actions/registry.ts'
 import type { FailureFacts } from '../engine/failure.ts'
 import { recordsOf } from '../engine/run-view.ts'
 import type { Simulation } from '../engine/simulation.ts'
-import { listBoundaries } from './calls.ts'
+import { type ClientRow, listBoundaries } from './calls.ts'
 import { describeChange, findSender, type HistoryEntry, shortenValue } from './history.ts'
 import { listKeyChanges } from './writes.ts'
 
@@ -45,6 +45,7 @@ export function listLastWrites(
   run: Simulation,
   failure: FailureFacts,
   test: TestFacts | undefined,
+  clientRows: readonly ClientRow[],
 ): readonly HistoryEntry[] {
   const isOfBody = test !== undefined && ['test', 'property', 'expectation'].includes(failure.kind)
   if (!isOfBody && failure.kind !== 'property') return []
@@ -64,10 +65,11 @@ export function listLastWrites(
     .map((own) => own.slice(0, own.findLastIndex(({ isDeciding }) => isDeciding) + 1))
     .filter((own) => own.length > 0)
     .sort(byLastChange)
+  const retried = findRetriedWrites([...histories.values()].flat(), clientRows)
   const ranked =
     deciding.length > 0 || !isOfBody
       ? deciding.map((own) => rankWrites(own, []))
-      : rankCandidates(run, rankKeys(run, failure, test, histories))
+      : rankCandidates(run, rankKeys(run, failure, test, histories, retried), retried)
   const byCost = ranked
     // Each list gets one row, and the first lists get most of the others.
     .flatMap((own, rank) =>
@@ -84,6 +86,25 @@ type History = readonly HistoryEntry[]
 
 const byLastChange = (a: History, b: History): number => (b.at(-1)?.t ?? 0) - (a.at(-1)?.t ?? 0)
 
+/**
+ * Returns the changes that each host made just before and just after its last failed write, if they are
+ * to the same key. The trace does not show a response that was lost on its way to an application.
+ */
+function findRetriedWrites(all: History, clientRows: readonly ClientRow[]): History {
+  const failed = clientRows.filter(({ kind, call }) => kind === 'failed' && call?.isWrite)
+  return [...new Map(failed.map(({ host, at }) => [host, at]))].flatMap(([host, at]) => {
+    const own = all.filter(({ writer }) => writer === host).sort((a, b) => a.t - b.t)
+    const next = partitionPoint(own, ({ t }) => t <= at)
+    const [before = [], after = []] = [own[next - 1], own[next]].map((one) =>
+      own.filter(({ revision }) => revision === one?.revision),
+    )
+    return after.flatMap((retry) => {
+      const first = before.find(({ key }) => key === retry.key)
+      return first === undefined ? [] : [retry, first]
+    })
+  })
+}
+
 /** A property with a tolerance fails one microsecond after that has run out. */
 function findFalseSince({ scenario, options }: Simulation, { name, at, isEventual }: FailureFacts) {
   if (isEventual) return undefined
@@ -97,9 +118,15 @@ function findFalseSince({ scenario, options }: Simulation, { name, at, isEventua
  * Returns the writes of the likeliest keys, each in order of preference. The second list is drawn from
  * all keys: it has their unusual writes, and those that a host made just before and after its fault.
  */
-function rankCandidates(run: Simulation, keys: readonly History[]): readonly History[] {
+function rankCandidates(
+  run: Simulation,
+  keys: readonly History[],
+  retried: History,
+): readonly History[] {
   const boundaries = listBoundaries(run)
-  const [first = [], ...others] = keys.slice(0, MAX_KEYS).map((own) => rankWrites(own, boundaries))
+  const [first = [], ...others] = keys
+    .slice(0, MAX_KEYS)
+    .map((own) => rankWrites(own, boundaries, retried))
   const all = keys.flat().sort((a, b) => a.t - b.t)
   const faults = run.world.effects.all.filter(({ action }) => isHarmful(action)).reverse()
   const affected = faults.flatMap(({ action, at, endedAt }) =>
@@ -118,10 +145,10 @@ function rankCandidates(run: Simulation, keys: readonly History[]): readonly His
 }
 
 /**
- * Orders the writes to a key: the last one, the unusual ones, and then those that most closely follow the
+ * Orders the writes to a key: the last one, the unusual and the retried ones, and then those that most closely follow the
  * start or the end of a fault, or precede the failure.
  */
-function rankWrites(own: History, boundaries: readonly SimTime[]): History {
+function rankWrites(own: History, boundaries: readonly SimTime[], retried: History = []): History {
   const starts = boundaries.map((at) => partitionPoint(own, ({ t }) => t < at))
   const near = own
     .map((entry, index) => {
@@ -131,7 +158,12 @@ function rankWrites(own: History, boundaries: readonly SimTime[]): History {
     .reverse()
     .sort((a, b) => a.distance - b.distance)
   return [
-    ...new Set([...own.slice(-1), ...listUnusualWrites(own), ...near.map(({ entry }) => entry)]),
+    ...new Set([
+      ...own.slice(-1),
+      ...listUnusualWrites(own),
+      ...retried.filter((one) => own.includes(one)),
+      ...near.map(({ entry }) => entry),
+    ]),
   ]
 }
 
@@ -158,6 +190,7 @@ function rankKeys(
   { message, received = '', at }: FailureFacts,
   { appHosts, serviceHosts }: TestFacts,
   histories: ReadonlyMap<string, History>,
+  retried: History,
 ): readonly History[] {
   const reads = recordsOf(run, 'action.applied').flatMap(({ t, event: { action } }) => {
     if (t > at || !isRequestAction(action) || 'workload' in action) return []
@@ -185,7 +218,8 @@ function rankKeys(
         history.length > 1,
         listUnusualWrites(history).length > 0,
       ]
-      const score = [...strong, ...strong, ...weak].filter(Boolean).length
+      const isRetried = retried.some((one) => one.key === key)
+      const score = [...strong, ...strong, isRetried, isRetried, ...weak].filter(Boolean).length
       return { history, lastRead, score, isLikely: strong.includes(true) }
     })
     .sort(

@@ -112,7 +112,7 @@ export function createFailureReport(simulation: Simulation, input: ReportInput):
   const failures = toRunFailures(facts, simulation)
   const diagnoses = findDiagnoses(run)
   const { events, messages } = listEvents(run, findSubject(run, first), { clientRows, diagnoses })
-  const writes = first ? listLastWrites(simulation, first, input.test) : []
+  const writes = first ? listLastWrites(simulation, first, input.test, clientRows) : []
   const { apart, ...state } = describeClusters(run)
   const bugs = [...new Set([...run.scenario.bugs, ...bugNames(run.options)])]
   return {

@@ -191,3 +191,44 @@ test('a call that times out before it has a connection has a row', async () => {
     /alice +FAILED KV\/Put: never sent, for lack of a connection/,
   )
 })
+
+test('a transaction that is repeated after a lost response has its row and its writes', async () => {
+  const items = ['belt', 'bolt', 'gear', 'nut']
+  const run = simulate(1, { seed: 1, hosts }, async (world) => {
+    await world.apply({ 'drop-response': { from: 'alice', path: '*/Txn', nth: 2 } })
+    const restock = async (host: string) => {
+      const etcd = new Etcd3({ hosts: world.endpoints })
+      for (let round = 0; round < 16; ) {
+        const item = host === 'alice' && round > 1 ? 'nut' : items[round % items.length]
+        const key = host === 'alice' || item !== 'bolt' ? `stock/${item}` : 'stock/gear'
+        for (const other of items) await etcd.get(`price/${other}`)
+        const [stock] = (await etcd.get(key).exec()).kvs
+        const { succeeded } = await etcd
+          .if(key, 'Mod', '==', stock?.mod_revision ?? 0)
+          .then(etcd.put(key).value(Number(stock?.value ?? 0) + 1))
+          .commit()
+        if (succeeded) round += 1
+      }
+      etcd.close()
+    }
+    await world.runApp(restock, { on: hosts })
+    await world.apply({ etcdctl: 'get stock/ --prefix' })
+    return false
+  })
+
+  const message = await readMessage(run)
+
+  expect(message).toMatch(/alice +calls .* put "stock\/bolt" = "2": \{succeeded: true\}/)
+  expect(listWrites(message)).toEqual(
+    expect.arrayContaining(['alice put "stock/bolt" = "1"', 'alice put "stock/bolt" = "2"']),
+  )
+})
+
+test('the exit of an application follows its calls, even if another one has just exited', async () => {
+  const run = simulate(1, { seed: 1, hosts }, async (world) => {
+    for (const on of ['alice', 'bob']) await world.runApp(() => world.v3('m1').put(on, '1'), { on })
+    return false
+  })
+
+  expect(await readMessage(run)).toMatch(/bob +calls .*\n.* bob +application exited/)
+})
