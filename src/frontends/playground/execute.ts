@@ -10,6 +10,8 @@ import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { decideVerdict, toVerdict } from '../../harness/verdict/verdict.ts'
 import { createRunPlayback } from '../../harness/view/playback.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
+import { fingerprintedPartOf } from '../../world/fingerprinted.ts'
+import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
 import { isWait, isWeekSkip, timeOf, WEEK_US } from './added-step.ts'
 import { buildScenario, readSavedRun } from './build-scenario.ts'
 import { SCENARIO_FILE } from './documents.ts'
@@ -55,9 +57,17 @@ function tryReplay(saved: SavedRun, run: () => Execution): Execution | undefined
     const replayed = run()
     // A test can fail between two events of the same microsecond, so the replay may have extra
     // events at the end.
-    const differing = firstDivergence(saved.trace, replayed.run.trace)?.left ?? null
-    return differing === null ? replayed : undefined
+    const differing = firstDivergence(toEssentials(saved.trace), toEssentials(replayed.run.trace))
+    return differing?.left ? undefined : replayed
   })
+}
+
+/** Leaves out the fields that only restate others. A trace of an earlier release may lack them. */
+function* toEssentials(records: Iterable<TraceRecord>): Iterable<TraceRecord> {
+  for (const record of records) {
+    const { event } = record
+    yield { ...record, event: { kind: event.kind, ...fingerprintedPartOf(event) } as TraceEvent }
+  }
 }
 
 /**

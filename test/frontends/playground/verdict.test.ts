@@ -165,6 +165,13 @@ describe('a trace', () => {
     })
   })
 
+  longTest('is replayed if its changes of keys have no values, as in 1.4', () => {
+    const older = trace.replace(/("kind":"kv.changed".*),"value":"[^"]*"/g, '$1')
+
+    expect(older).not.toBe(trace)
+    expect(playValid({ trace: older }).canRerun).toBe(true)
+  })
+
   longTest('is shown as recorded if its replay differs', () => {
     const shown = playValid({ trace: trace.replace('\\nseed: \\"1\\"', '\\nseed: \\"2\\"') })
 
