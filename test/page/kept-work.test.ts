@@ -109,6 +109,26 @@ test('asks before a reload if the browser does not store a file', async () => {
   await (await asked).dismiss()
 })
 
+test('asks before the tab is closed, until an edit has been saved', async () => {
+  const { page } = await openOwnFile()
+  const asks = () =>
+    page.evaluate('!dispatchEvent(new Event("beforeunload", { cancelable: true }))')
+  expect(await asks()).toBe(false)
+
+  await runEdited(page, () => PASSING)
+  await editorOf(page).fill('typo')
+  page.once('dialog', (dialog) => void dialog.accept())
+  await page.getByRole('button', { name: 'Discard them' }).click()
+  const asked = page.waitForEvent('dialog')
+  await page.close({ runBeforeUnload: true })
+  expect((await asked).type()).toBe('beforeunload')
+  await (await asked).dismiss()
+
+  await page.getByRole('button', { name: 'Save', exact: true }).click()
+  await saveBy(page, /^Scenario YAML/)
+  expect(await asks()).toBe(false)
+})
+
 test('a sandbox keeps its actions through an edit, a reload, and Back from a new one', async () => {
   const { page, errors } = await openPage(browser, '#s=sandbox:3.6:3')
   await actOn(page, 'm2', 'Crash')
@@ -141,6 +161,7 @@ test.each([
 
   expect(await verdictOf(page)).toBe('✕ Failed')
   expect(await page.getByTestId('caption').textContent()).toContain(title)
+  expect(await page.getByTestId('callout').count()).toBe(0)
   expect(command).toContain(options)
   expect(await page.locator('.shell').textContent()).toBe(command)
   // An alert would say that the fingerprint is not that of the report.

@@ -1,5 +1,6 @@
 // Keeps what a link must not hold: the files that the user has opened or edited, and the text in the
 // editor. They are in the storage of the browser's tab, so they survive a reload and Back.
+// That storage ends with the tab, so the page asks before it is left with text that has not been saved.
 
 import { signal } from '@preact/signals'
 import { isDeepEqual } from '../../base/deep-equal.ts'
@@ -7,10 +8,6 @@ import type { RunFiles } from './run-spec.ts'
 
 /** The keys that the browser has refused to store, as it does with a large trace. */
 const unstored = new Set<string>()
-
-addEventListener('beforeunload', (event) => {
-  if (unstored.size > 0) event.preventDefault()
-})
 
 /** Saved pages can share a storage. */
 const toStorageKey = (key: string): string => `etcdsim ${location.pathname} ${key}`
@@ -59,3 +56,21 @@ export function storeDraft(scenarioName: string, file: string, text?: string): v
   drafts.value = { ...drafts.value, [scenarioName]: own }
   write('drafts', drafts.value)
 }
+
+/** The drafts as they were when their scenario was last downloaded. */
+let savedDrafts = read<typeof drafts.value>('saved drafts') ?? {}
+
+export function markDraftsSaved(scenarioName: string): void {
+  savedDrafts = { ...savedDrafts, [scenarioName]: drafts.value[scenarioName] ?? {} }
+  write('saved drafts', savedDrafts)
+}
+
+const hasUnsavedDrafts = (): boolean =>
+  Object.entries(drafts.value).some(([name, texts]) =>
+    Object.entries(texts).some(([file, text]) => savedDrafts[name]?.[file] !== text),
+  )
+
+// A browser does not tell a reload from the closing of the tab.
+addEventListener('beforeunload', (event) => {
+  if (unstored.size > 0 || hasUnsavedDrafts()) event.preventDefault()
+})

@@ -85,7 +85,9 @@ function Editor({ file, text }: { file: string; text: string }) {
   const isChanged = Object.keys(pendingEdits.value).length > 0
   const boot = () => load(applyPendingEdits(), sandbox.value && lastFrameOf)
   const discard = (): void => {
-    if (confirm('Discard your changes to this file?')) storeDraft(scenarioName, file)
+    // The text of an edited run is the user's work too.
+    const kept = runSpec.value.isEdited ? text : undefined
+    if (confirm('Discard your changes to this file?')) storeDraft(scenarioName, file, kept)
   }
   return (
     <>
