@@ -62,6 +62,8 @@ async function startFirefox(home: string): Promise<Tab> {
   onTestFinished(() => browser.close())
   const page = await browser.newPage()
   page.setDefaultTimeout(PAGE_TIMEOUT_MS)
+  // The page asks before a reload if it has unsaved edits.
+  page.on('dialog', (dialog) => void dialog.accept())
   return {
     open: (url) => page.goto(url),
     reload: () => page.reload(),
