@@ -17,7 +17,14 @@ import { toMicros } from './faults/space.ts'
 
 export interface Postponement {
   readonly edits: readonly Edit[]
+  /** The time of the first step that is moved, as it is written. */
+  readonly from: SimTime
   readonly byUs: Micros
+}
+
+interface Decided {
+  readonly simulation: Simulation
+  readonly decision: CaseDecision
 }
 
 const UP_KINDS = new Set(['raft.applied', 'proxy.started', 'standby.started'])
@@ -35,7 +42,10 @@ const changesCluster = (action: Action): boolean =>
   !(hasProperty(action, 'traffic') || action.kind === 'select' || action.kind === 'heal')
 
 /** Returns true if a run has broken a rule that must hold in any order of the steps. */
-function isUnsafe(run: Simulation, { failures }: CaseDecision, usual: Simulation): boolean {
+export function isUnsafe(
+  { simulation: run, decision: { failures } }: Decided,
+  usual: Simulation,
+): boolean {
   const excused = [
     ...liveness.invariants.map(({ name }) => name),
     ...usual.violations().map(({ invariant }) => invariant),
@@ -54,10 +64,10 @@ function isUnsafe(run: Simulation, { failures }: CaseDecision, usual: Simulation
 /** Returns the edits that move the first early step of a failed run, and all that follows it, behind the faults. */
 export function postponeEarlySteps(
   first: { readonly simulation: Simulation; readonly document: ScenarioDocument },
-  failed: { readonly simulation: Simulation; readonly decision: CaseDecision },
+  failed: Decided,
   faultsEnd: SimTime,
 ): Postponement | undefined {
-  if (isUnsafe(failed.simulation, failed.decision, first.simulation)) return undefined
+  if (isUnsafe(failed, first.simulation)) return undefined
   const { steps } = first.simulation.scenario
   const [usual, actual] = [findUpTimes(first.simulation), findUpTimes(failed.simulation)]
   const early = steps.filter(({ at }) =>
@@ -78,5 +88,5 @@ export function postponeEarlySteps(
       postpone(at, 'cluster', 'boot-at', index),
     ),
   ]
-  return { edits, byUs }
+  return { edits, from, byUs }
 }

@@ -41,7 +41,7 @@ import {
   type ScenarioDocument,
   set,
 } from './document.ts'
-import { type Postponement, postponeEarlySteps } from './early-steps.ts'
+import { isUnsafe, type Postponement, postponeEarlySteps } from './early-steps.ts'
 import { profileCluster, profileScenario } from './faults/cluster-profile.ts'
 import {
   createFaultSpace,
@@ -272,6 +272,20 @@ export class FaultCases implements Cases {
   }
 
   /**
+   * Repeats a run with later steps. If a known upstream bug keeps a machine from ever coming up, no time
+   * is late enough, and the run is set aside as it was before those steps.
+   */
+  private runLater(faults: readonly Step[], later: Postponement) {
+    const { simulation } = this.first
+    const repeated = this.runWith(faults, Infinity, later)
+    const bootsLater = simulation.scenario.machines.some((one) => latestBootOf(one) >= later.from)
+    if (!hasFailed(repeated) || isUnsafe(repeated, simulation) || bootsLater) return repeated
+    const before = this.runWith(faults, later.from - 1)
+    const isSetAside = before.decision.exemptions.some(({ kind }) => kind === 'set-aside')
+    return isSetAside ? { ...before, skippedStep: undefined } : repeated
+  }
+
+  /**
    * @param cutAt If given, the scenario ends at this time, without its later steps.
    * @param postponed If given, the later steps are moved behind the faults.
    */
@@ -338,7 +352,7 @@ export class FaultCases implements Cases {
     const mayBeEarly = isWhole && decision.verdict.kind === 'failed' && !scenario.fuzz
     const later =
       mayBeEarly && postponeEarlySteps(first, { simulation, decision }, endOfSteps(faults))
-    if (later) return { ...this.runWith(faults, cutAt, later), isPostponed: true }
+    if (later) return { ...this.runLater(faults, later), isPostponed: true }
     const skipped = input.steps?.findIndex((step) => !isInTime(step)) ?? -1
     const skippedStep = cutAt === Infinity ? undefined : skipped + 1 || null
     return { document, simulation, baseline, decision, faults, skippedStep }

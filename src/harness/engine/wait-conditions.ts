@@ -19,7 +19,7 @@ import { listActiveMembers, type RunView, recordsOf } from './run-view.ts'
 
 /**
  * By cluster ID: the last index of the longest log that a running member had when the wait began. A
- * file's `by` begins anew at each fault and each start of etcd. The commit index would not do, because a
+ * file's `by` begins again at each fault and each start of etcd. The commit index would not do, because a
  * leader that crashes takes it along.
  */
 export type LogEnds = ReadonlyMap<string | null, number>

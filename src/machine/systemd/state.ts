@@ -20,7 +20,7 @@ export interface Supervisor extends Systemd {
   readonly kernelCommandLine: string
   /** Starts a program and returns its process ID, which is negative for an agent. */
   launch(unit: UnitDefinition, command: Command, isPreCommand: boolean): ProcessId
-  /** Returns true if a command is known not to fork, so that `Type=forking` waits in vain. */
+  /** Returns true if a command is known not to fork, so that `Type=forking` waits until its timeout. */
   staysInForeground(unit: UnitDefinition, command: Command): boolean
   /** Applies a unit's `ExecStop=`, or the end of its processes and then its `ExecStopPost=`. */
   cleanUp(unit: UnitDefinition, stage: 'stop' | 'post'): void

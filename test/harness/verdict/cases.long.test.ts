@@ -59,6 +59,21 @@ describe('a fault that delays a boot past a timed step', () => {
     expect(runScenario(result.run.scenario).verdict.kind).toBe('failed')
   })
 
+  test('is set aside if a known bug keeps the machine from ever coming up', () => {
+    const text = `cluster: { size: 3, bootstrap: discovery, boot-at: [0s, 3s, 3s] }
+steps: [{ at: 12s, crash: discovery }, { at: 14s, crash: m1, duration: 2s }]
+duration: 28s`
+
+    const { run, exemptions } = createSubject(text).run(0, [
+      { at: '2.5s', isolate: 'm1', duration: '20s' },
+      { at: '10s', expire: 'discovery-history' },
+      { at: '10s', 'reset-connections': 'discovery' },
+    ])
+
+    expect(run.verdict.kind).toBe('expected-failure')
+    expect(exemptions).toMatchObject([{ bug: 'discovery-watch-compacted' }])
+  })
+
   test('is not repeated after a violated `always` property', () => {
     const result = search('search-fail-late-joiner', [
       { at: '18s', crash: ['m1', 'm2'], duration: '20s' },
