@@ -110,6 +110,7 @@ export async function searchRequests(
   const served = await serve({
     'etcd-version': release.version,
     cluster: { size: 1, flags: hasV2Api ? [...FLAGS, '--enable-v2=true'] : FLAGS },
+    'allow-skipped': ['--unsafe-no-fsync'],
     bugs: [...bugs],
   })
   const run = (sequence: readonly RequestFactory[]) =>
