@@ -52,12 +52,16 @@ function listTrueExpectations({ scenario }: Subject, percent: number): readonly 
   run.runUntil(Math.ceil((run.scenario.endsAt * percent) / 100))
   const time = formatDuration(run.now)
   const healthy = run.healthProblems()?.length === 0
+  // `by` waits for changes of members, and for each etcd that is starting.
+  const { pendingChanges, absences } = run.world
+  const isChanging =
+    pendingChanges.length + absences.length > 0 || run.world.findUndecidedEtcd() !== undefined
   const absent = ['member.removed', 'machine.paused', 'member-change.failed'].filter(
     (kind) => [...run.eventsOfKind(new Set([kind]))].length === 0,
   )
   return [
     { at: time, healthy },
-    { by: time, healthy },
+    ...(healthy && isChanging ? [] : [{ by: time, healthy }]),
     { never: { journal: { contains: 'elceted leader' } } },
     ...absent.map((kind) => ({ never: { event: { kind } }, until: time })),
   ]
