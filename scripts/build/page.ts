@@ -4,7 +4,7 @@ import { HELP_LINK, LINK_PREVIEW } from '../../src/frontends/playground/embedded
 import type { Lesson } from '../../src/frontends/playground/lesson.ts'
 import { play } from '../../src/frontends/playground/play.ts'
 import type { ScenarioLibrary } from '../../src/frontends/playground/run-spec.ts'
-import { PACKAGE_FOLDER } from '../../src/harness/files/package.ts'
+import { PACKAGE_FOLDER, packageVersion } from '../../src/harness/files/package.ts'
 import { LESSONS, TWO_WORLDS } from '../../src/harness/scenario/lessons.ts'
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
 import { readLibrary } from './library.ts'
@@ -23,7 +23,12 @@ export async function buildPage(): Promise<string> {
   const library = readLibrary()
   const played = play(FIRST_RUN, library)
   if (played.kind !== 'run') throw new Error(`The scenario ${FIRST_RUN.scenarioName} is invalid.`)
-  const pageData = { runSpec: FIRST_RUN, currentRun: played.run, lessons: groupByLesson(library) }
+  const pageData = {
+    release: packageVersion(),
+    runSpec: FIRST_RUN,
+    currentRun: played.run,
+    lessons: groupByLesson(library),
+  }
   const [style, ui, engine] = await Promise.all([
     bundleForBrowser('page.css'),
     bundleForBrowser('main.tsx', { PAGE_DATA: JSON.stringify(pageData) }),

@@ -20,6 +20,11 @@ const hasAction = (event: object): event is { readonly action: Action } =>
   'action' in event && typeof event.action === 'object'
 
 function withoutLabels(action: Action): Action {
+  if (action.kind === 'trigger' && action.action.kind === 'select') {
+    // The event of the selection itself covers its machines.
+    const { machines: _, ...select } = action.action
+    return { ...action, action: withoutLabels(select) }
+  }
   if (action.kind === 'trigger') return { ...action, action: withoutLabels(action.action) }
   if ('workload' in action) {
     const { workload: _, ...request } = action

@@ -46,8 +46,20 @@ async function injectFault(page: Page, fault: string): Promise<void> {
   await settled(page)
 }
 
-test('matches the fingerprint of the CLI, before and after two faults', async () => {
+test('says that a link is from another release, until the reader closes that', async () => {
   const { page } = await openPage(browser, '#p=1&s=new-cluster&seed=7')
+  const notice = page.getByRole('status').filter({ hasText: 'This link is from etcdsim 1.4,' })
+  await notice.getByRole('button', { name: 'Close' }).click()
+  expect(await notice.count()).toBe(0)
+
+  await expect.poll(() => page.url()).not.toContain('p=1&')
+  await page.reload()
+  await settled(page)
+  expect(await notice.count()).toBe(0)
+})
+
+test('matches the fingerprint of the CLI, before and after two faults', async () => {
+  const { page } = await openPage(browser, '#p=1.5&s=new-cluster&seed=7')
   expect((await shownRun(page)).fingerprint).toBe(fingerprintOf('new-cluster', '--seed', '7'))
 
   await goToEnd(page)

@@ -1,6 +1,6 @@
 import { throwIssue } from '../../base/errors.ts'
 import { formatDuration } from '../../base/text/duration.ts'
-import { shellQuote } from '../../base/text/shell-quote.ts'
+import { shellQuotePath } from '../../base/text/shell-quote.ts'
 import type { SimTime } from '../../base/time.ts'
 import { Simulation } from '../../harness/engine/simulation.ts'
 import { formatRunOptions } from '../../harness/run/run.ts'
@@ -61,7 +61,7 @@ function rejectTraceFile(file: string): void {
     message: `"${file}" is a trace file, which records events but not the state of each machine.`,
     hint:
       scenario.file === null
-        ? `It names no scenario file. To see its machines, run \`etcdsim playground ${shellQuote(file)}\`.`
+        ? `It names no scenario file. To see its machines, run \`etcdsim playground ${shellQuotePath(file)}\`.`
         : `Pass its scenario instead: ${scenario.file} with \`${formatRunOptions(scenario, seed, bugs)}\`.`,
   })
 }

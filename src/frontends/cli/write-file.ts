@@ -22,6 +22,7 @@ import { dirname, join } from 'node:path'
 import { errorMessage, SimError, throwIssue } from '../../base/errors.ts'
 import { toRealPath } from '../../harness/files/real-path.ts'
 import type { SerializedScenario } from '../../harness/scenario/serialize/serialize.ts'
+import { type OwnDocument, readOwnDocument } from './own-file.ts'
 import { pathKind } from './path-kind.ts'
 
 export interface OutputFile {
@@ -30,6 +31,8 @@ export interface OutputFile {
   readonly example?: string
   /** Whether claiming the file creates its directory. Default: the directory must exist. */
   readonly createsDirectory?: boolean
+  /** For an output that is a scenario: whether an existing one is an earlier version of it. Default: never. */
+  readonly isEarlierVersion?: (existing: OwnDocument) => boolean
 }
 
 /** A file that a command reads or writes. Plain JSON data, so that it can be sent to a worker. */
@@ -38,7 +41,10 @@ export interface FileUse {
   readonly role: 'input' | 'output'
 }
 
-/** Keeps each output of a command from overwriting one of its inputs or another output. */
+/**
+ * Keeps each output of a command from overwriting one of its inputs, another output, or any scenario
+ * or user-data.
+ */
 export class FileGuard {
   /** By each result of `identifyFile`. */
   private readonly byIdentity = new Map<string, FileUse>()
@@ -64,7 +70,7 @@ export class FileGuard {
 
   /**
    * Reserves files for writing, and checks that they are writable. Changes none of them.
-   * @throws {SimError} CLI_OUTPUT_CONFLICT, CLI_CANNOT_WRITE.
+   * @throws {SimError} CLI_OUTPUT_CONFLICT, CLI_FILE_EXISTS, CLI_CANNOT_WRITE.
    */
   claim(files: readonly OutputFile[]): void {
     for (const file of files) {
@@ -77,6 +83,7 @@ export class FileGuard {
     for (const file of files)
       if (file.createsDirectory) writeOrThrow(file, () => createDirectory(dirname(file.path)))
     for (const file of files) checkWritable(file)
+    for (const file of files) requireReplaceable(file)
   }
 
   /**
@@ -125,6 +132,17 @@ function throwConflict({ path, example }: OutputFile, other: FileUse): never {
     code: 'CLI_OUTPUT_CONFLICT',
     message: `Writing "${path}" would overwrite ${victim} of this command${alias}.`,
     hint: `Choose another path, as in \`${example}\`.`,
+  })
+}
+
+function requireReplaceable({ path, example, isEarlierVersion }: OutputFile): void {
+  if (tryStat(path) === undefined || isStream(path)) return
+  const existing = readOwnDocument(toRealPath(path))
+  if (existing === undefined || isEarlierVersion?.(existing)) return
+  throwIssue({
+    code: 'CLI_FILE_EXISTS',
+    message: `Writing "${path}" would replace a scenario or user-data.`,
+    hint: `Name the file to write, as in \`${example}\`, or remove this one first.`,
   })
 }
 

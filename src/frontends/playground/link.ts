@@ -2,11 +2,14 @@
 // link, the links of a report and `etcdsim playground` all use this one form.
 
 import type { StageView } from '../../analysis/render/playback/steps.ts'
+import { toMinorRelease, UNNAMED_RELEASE } from '../../base/release.ts'
 import { parseEtcdVersion } from '../../base/version.ts'
 import { parseLinkSteps, throwDamagedLink } from './added-step.ts'
 import type { RunFiles, RunSpec } from './run-spec.ts'
 
 export interface Link {
+  /** The release of etcdsim that made the link. Absent in one that was written by hand. */
+  readonly release?: string | undefined
   readonly run: Omit<RunSpec, keyof RunFiles>
   /** The key of the run's files in `storage.ts`. Absent if they are those that the page came with. */
   readonly filesId?: string | undefined
@@ -29,15 +32,15 @@ export interface Moment {
   readonly offset: number
 }
 
-/** Version of the fragment format. */
-const VERSION = '1'
+/** What the releases up to 1.4 have written in place of their number. */
+const UNNAMED = '1'
 
 const PARAMETERS = 'p s seed b etcd strict known-bugs d steps c f a w v m l r'.split(' ')
 
 /** Returns the fragment, with its `#`. */
 export function formatLink({ run, position, departures = [], ...link }: Link): string {
   const parts = Object.entries({
-    p: VERSION,
+    p: link.release && toMinorRelease(link.release),
     s: run.scenarioName,
     seed: run.seed,
     b: run.bugs,
@@ -88,6 +91,7 @@ export function parseLink(fragment: string): Link | undefined {
   const unknown = [...parts.keys()].find((name) => !PARAMETERS.includes(name))
   if (unknown !== undefined) throwDamagedLink(`it has the unknown parameter "${unknown}"`)
   return {
+    release: get('p') === UNNAMED ? UNNAMED_RELEASE : get('p'),
     run: {
       scenarioName,
       steps: parseLinkSteps(get('steps') ?? '[]'),

@@ -32,6 +32,7 @@ import { CaptionBar } from './player/captions.tsx'
 import { load, seek, toggleViewpoint, warmUpWorker } from './player/player.ts'
 import { installShortcuts } from './player/shortcuts.ts'
 import { Slider, Timeline } from './player/timeline.tsx'
+import { noteRelease, ReleaseNotice } from './release-notice.tsx'
 import { showInitialView } from './report/failures.ts'
 import { ReportPage } from './report/report.tsx'
 import type { RunSpec } from './run-spec.ts'
@@ -75,6 +76,7 @@ function Page() {
     return (
       <main class="page two-worlds" aria-busy={isBusy.value}>
         <Header />
+        <ReleaseNotice />
         <TwoWorldsLesson run={run} />
         <Dialogs />
       </main>
@@ -86,6 +88,7 @@ function Page() {
       aria-busy={isBusy.value}
     >
       <Header />
+      <ReleaseNotice />
       <Stage />
       {machineMenu.value && <MachineMenu {...machineMenu.value} />}
       <CaptionBar />
@@ -135,6 +138,7 @@ function open(hash: string): boolean {
   isReportShown.value = start === undefined && embedded.report !== undefined
   if (start === undefined) return false
   const { link, spec } = start
+  noteRelease(link, spec)
   const { seq = 0, offset = 0 } = link.position ?? {}
   const at = (loaded: PlaygroundRun): number => frameIndexOf(loaded.playback.frames, seq) + offset
   const isShown =

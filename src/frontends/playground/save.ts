@@ -1,4 +1,5 @@
 import { renderAsciicast } from '../../analysis/render/walk/asciicast.ts'
+import { shellQuotePath } from '../../base/text/shell-quote.ts'
 import type { Run } from '../../harness/run/run.ts'
 import { type ParseOptions, parseScenario } from '../../harness/scenario/parse.ts'
 import { encodeDocument } from '../../harness/scenario/serialize/companion-files.ts'
@@ -78,5 +79,9 @@ function exportAsWritten(spec: RunSpec, library: ScenarioLibrary): ExportedRun |
 function renderRecording(run: Run): Iterable<string> {
   const { name, title } = run.scenario
   const sections = renderWalkthroughSections(run, { width: WIDTH, color: true })
-  return renderAsciicast(sections, { title, command: `etcdsim walk ${name}.yaml`, width: WIDTH })
+  return renderAsciicast(sections, {
+    title,
+    command: `etcdsim walk ${shellQuotePath(`${name}.yaml`)}`,
+    width: WIDTH,
+  })
 }

@@ -20,6 +20,7 @@ import {
   hasOwnFiles,
   isReportShown,
   playback,
+  RELEASE,
   runSpec,
   selectedMachine,
   worldsChoice,
@@ -31,6 +32,7 @@ export function formatCurrentLink(): string {
   const { seq } = currentFrame.value
   const offset = cursor.value - frameIndexOf(playback.value.frames, seq)
   return formatLink({
+    release: RELEASE,
     run: runSpec.value,
     filesId: hasOwnFiles.value ? storeFiles(filesOf(runSpec.value)) : undefined,
     departures: departures.value,

@@ -27,7 +27,7 @@ import {
 import { listUnstartedFaults } from '../../harness/engine/step-effects.ts'
 import { formatEtcdsimCommand } from '../../harness/files/launch.ts'
 import { loadScenario } from '../../harness/files/load-scenario.ts'
-import { writeSaved } from '../../harness/files/saved-failure.ts'
+import { describeForeignFile, writeSaved } from '../../harness/files/saved-failure.ts'
 import { findNeeds, requireNeeds, writeNeeds } from '../../harness/run/needs.ts'
 import { evaluateRun, type Run } from '../../harness/run/run.ts'
 import { FUZZ_KINDS, type FuzzKind } from '../../harness/scenario/fuzz-options.ts'
@@ -251,6 +251,8 @@ export function searchScenarios<T>(
         )
         if (evidence)
           requireLiveFaults(scenarioFile, scenario.steps, { ...evidence.faults, unstarted })
+        const foreign = describeForeignFile(scenario, scenarioFile)
+        if (foreign !== undefined) log(`${foreign} It passes.`)
         for (const bug of scenario.needs?.bugs ?? [])
           if (!run.bugs.includes(bug)) log(`${scenarioFile} passes without the bug "${bug}".`)
       }
@@ -342,7 +344,7 @@ async function shrinkFailure(
   })
   const folder = `${scenario.name}-${seed}-${hashToHexId(test.name + yaml).slice(0, 8)}`
   for (const [name, bytes] of files) writeOutput(`${folder}/${name}`, Buffer.from(bytes, 'latin1'))
-  const text = writeSaved(yaml, failure)
+  const text = writeSaved(yaml, failure, scenario.etcdVersion)
   const scenarioFile = writeOutput(`${folder}/shrunk.yaml`, text)
   const bugs = [...bugNames(extensions)]
   const { command } = saveScenarioReplay({ test, scenarioFile })

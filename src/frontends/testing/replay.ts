@@ -2,13 +2,16 @@ import { executionAsyncResource } from 'node:async_hooks'
 import { readFileSync } from 'node:fs'
 import { dirname, relative, resolve } from 'node:path'
 import { throwIssue } from '../../base/errors.ts'
-import { shellQuote } from '../../base/text/shell-quote.ts'
+import { describeOtherRelease, UNNAMED_RELEASE } from '../../base/release.ts'
+import { shellQuote, shellQuotePath } from '../../base/text/shell-quote.ts'
 import {
   describeLaunch,
   formatNodeCommand,
   formatRunnerCommand,
+  inWorkingDirectory,
 } from '../../harness/files/launch.ts'
-import { toPortablePath } from '../../harness/files/platform.ts'
+import { packageVersion } from '../../harness/files/package.ts'
+import { toPortablePath, toUserShell } from '../../harness/files/platform.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import type { Baseline } from '../../harness/verdict/baseline.ts'
@@ -26,6 +29,8 @@ export interface TestIdentity {
 
 /** The content of a replay file: the world in which a test failed. */
 export interface Replay {
+  /** The release of etcdsim that saved it. */
+  readonly release?: string
   readonly test: string
   readonly seed: string
   readonly faults: readonly Step[]
@@ -51,7 +56,8 @@ function toPattern(title: string): string {
 /** Vitest 5 puts " > " between the titles of a suite and its test when it filters, and earlier versions a space. */
 const VITEST_SEPARATOR = ' (> )?'
 
-const toArgument = (file = ''): string => shellQuote(toPortablePath(relative(process.cwd(), file)))
+const toArgument = (file = ''): string =>
+  shellQuotePath(toPortablePath(relative(process.cwd(), file)))
 
 /**
  * Identifies the running test. Under `node:test`, the title is available only until the test's
@@ -104,9 +110,28 @@ export function findReplay({ name }: TestIdentity): Replay | undefined {
   const path = process.env.ETCDSIM_REPLAY
   if (!path) return undefined
   const replay = readReplay(path)
-  if (replay.test === name) return replay
-  console.error(`etcdsim: "${name}" runs as usual, since ${path} is a replay of "${replay.test}".`)
-  return undefined
+  const isOwn = replay.test === name
+  const note = isOwn
+    ? describeRelease(replay)
+    : `"${name}" runs as usual, since ${path} is a replay of "${replay.test}".`
+  if (note !== undefined) console.error(`etcdsim: ${note}`)
+  return isOwn ? replay : undefined
+}
+
+const describeRelease = ({ release = UNNAMED_RELEASE }: Replay): string | undefined =>
+  describeOtherRelease('The replay', release, packageVersion())
+
+/**
+ * Call this once a replay has passed.
+ * @throws If it is from another release, under which its pass proves nothing.
+ */
+export function requireSameRelease(replay: Replay, { command }: TestIdentity): void {
+  const note = describeRelease(replay)
+  if (note === undefined) return
+  const search = inWorkingDirectory(toUserShell(command), process.env)
+  throw new Error(
+    `${note} It has passed, but the bug may remain.\nRun the test again without ETCDSIM_REPLAY: ${search}`,
+  )
 }
 
 function readReplay(path: string): Replay {

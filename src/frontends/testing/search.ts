@@ -15,7 +15,7 @@ import { describeExemption } from '../../harness/verdict/exemption.ts'
 import { DEFAULT_RUNS, type Subject, search } from '../../search/search.ts'
 import { type ExemptionCount, type SearchedRun, SearchTally } from '../../search/tally.ts'
 import { formatUntested, type Untested } from '../../search/untested.ts'
-import { findReplay, type Replay, type TestIdentity } from './replay.ts'
+import { findReplay, type Replay, requireSameRelease, type TestIdentity } from './replay.ts'
 import { printWarnings } from './simulate.ts'
 import type { TestResult } from './world.ts'
 
@@ -161,6 +161,7 @@ export async function runSearch<Case, Result extends TestRun>(
   const replay = findReplay(test)
   if (replay !== undefined) {
     const [tally, run] = [new SearchTally(), await subject.replay(replay)]
+    requireSameRelease(replay, test)
     tally.add(run)
     for (const exemption of run.exemptions ?? []) log(describeExemption(exemption))
     return toResult(seed, tally, run)

@@ -62,7 +62,13 @@ import { requireAwaited } from './awaited.ts'
 import { isSafetyFailure, markClaim } from './claims.ts'
 import { createFailure, type Failure, InvariantViolationError, VerdictError } from './failure.ts'
 import { violatedInvariants } from './fault-arbitrary.ts'
-import { findReplay, identifyTest, type Replay, type TestIdentity } from './replay.ts'
+import {
+  findReplay,
+  identifyTest,
+  type Replay,
+  requireSameRelease,
+  type TestIdentity,
+} from './replay.ts'
 import { requireChecked } from './unchecked-properties.ts'
 import {
   DEFAULT_TIMEOUT_US,
@@ -250,6 +256,7 @@ export async function simulate<T>(
       : replayWorld(cluster, options, body, { test, replay })
   const outcome = await requireAwaited('simulate', running)
   requirePass(outcome)
+  if (replay !== undefined) requireSameRelease(replay, test)
   return outcome.value as T
 }
 

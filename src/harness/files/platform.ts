@@ -1,13 +1,13 @@
 // What differs on Windows in the paths and commands that etcdsim prints.
 
 import { sep } from 'node:path'
-import { shellQuote } from '../../base/text/shell-quote.ts'
+import { shellQuotePath } from '../../base/text/shell-quote.ts'
 
 /** Returns a path with `/` separators, which every platform accepts, for names, keys and output. */
 export const toPortablePath = (path: string): string => path.replaceAll(sep, '/')
 
 /** Returns a path as an argument of a command that the user can paste. */
-export const quotePath = (path: string): string => toUserShell(shellQuote(toPortablePath(path)))
+export const quotePath = (path: string): string => toUserShell(shellQuotePath(toPortablePath(path)))
 
 /**
  * Translates a POSIX command into PowerShell on Windows. The command consists of words from

@@ -1,5 +1,9 @@
+import { describeOtherRelease } from '../../base/release.ts'
 import { formatLiteral } from '../../base/text/format-literal.ts'
+import { createSourceText } from '../../base/text/source.ts'
+import { findYamlEntry, parseYaml } from '../../base/text/yaml.ts'
 import { setYaml } from '../../base/text/yaml-edit.ts'
+import type { EtcdVersion } from '../../base/version.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { packageVersion } from './package.ts'
 
@@ -20,6 +24,33 @@ export const describeSaved = (
   failure: failure === undefined ? 'verdict' : `${failure.kind} ${failure.name}`,
 })
 
-/** Returns the text of a failing scenario with its key `saved` set. */
-export const writeSaved = (yaml: string, failure: NamedFailure | undefined): string =>
-  setYaml(yaml, ['saved'], formatLiteral(describeSaved(failure)))
+/**
+ * Returns the text of a failing scenario with its key `saved` set. It also names its etcd version,
+ * because a later release may have another default.
+ * @param scenario The file that it was shrunk from.
+ */
+export function writeSaved(
+  yaml: string,
+  failure: NamedFailure | undefined,
+  etcdVersion: EtcdVersion,
+  scenario?: string,
+): string {
+  const saved = { ...describeSaved(failure), ...(scenario !== undefined && { scenario }) }
+  const text = setYaml(yaml, ['saved'], formatLiteral(saved))
+  const { document } = parseYaml(createSourceText('', text))
+  if (findYamlEntry(document, 'etcd-version') !== undefined) return text
+  return setYaml(text, ['etcd-version'], `"${etcdVersion}"`)
+}
+
+/** Returns what to say about a saved scenario whose run has passed, if anything. */
+export function describePassOfSaved({ saved }: Scenario): string | undefined {
+  if (saved === undefined) return undefined
+  const { release, failure } = saved
+  return failure === undefined
+    ? describeOtherRelease('This recording', release, packageVersion())
+    : `The failure that release ${release} saved (${failure}) no longer occurs with this seed. To see whether it is fixed, try other --seeds, or \`fuzz\` on this file.`
+}
+
+/** Returns a sentence if a scenario was saved by another minor release. */
+export const describeForeignFile = ({ saved }: Scenario, file: string): string | undefined =>
+  saved && describeOtherRelease(file, saved.release, packageVersion())

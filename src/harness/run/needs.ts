@@ -3,7 +3,7 @@
 
 import { throwIssue } from '../../base/errors.ts'
 import { formatLiteral } from '../../base/text/format-literal.ts'
-import { shellQuote } from '../../base/text/shell-quote.ts'
+import { shellQuote, shellQuotePath } from '../../base/text/shell-quote.ts'
 import { setYaml } from '../../base/text/yaml-edit.ts'
 import { bugNames } from '../engine/compile.ts'
 import type { SimulationOptions } from '../engine/simulation-options.ts'
@@ -63,13 +63,12 @@ export function requireNeeds(scenario: Scenario, supplied: Supplied): void {
   ]
   if (missing.length === 0) return
   const args = [
-    file ?? scenario.name,
     ...(properties.length + bugs.length > 0 ? ['--module', module ?? 'YOUR_MODULE'] : []),
     ...(needsFlag ? ['--fail-on-known-bugs'] : []),
   ]
   const command =
     needs.command === undefined
-      ? `${supplied.program ?? 'npx etcdsim'} run ${args.map(shellQuote).join(' ')}`
+      ? `${supplied.program ?? 'npx etcdsim'} run ${[shellQuotePath(file ?? scenario.name), ...args.map(shellQuote)].join(' ')}`
       : fillInFolder(needs.command, file ?? '')
   throwIssue({
     code: 'SCENARIO_NEEDS_CODE',

@@ -15,7 +15,7 @@ import {
 } from '../../analysis/render/narration.ts'
 import { hasPart } from '../../analysis/render/picture-parts.ts'
 import { FUNCTION, type OptionRules, validateOptions } from '../../base/arguments.ts'
-import { shellQuote } from '../../base/text/shell-quote.ts'
+import { shellQuote, shellQuotePath } from '../../base/text/shell-quote.ts'
 import type { TokenView } from '../../etcd/discovery/service/token-view.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import type { ObservedMessage } from '../../world/raft-history.ts'
@@ -314,7 +314,7 @@ export function formatReproCommand(
     const options = { seed, ...(bugs.length === 0 ? {} : { bugs }) }
     return `runScenario(scenario, ${JSON.stringify(options)})`
   }
-  return `etcdsim ${command} ${shellQuote(scenario.file)} ${formatRunOptions(scenario, seed, bugs)}`
+  return `etcdsim ${command} ${shellQuotePath(scenario.file)} ${formatRunOptions(scenario, seed, bugs)}`
 }
 
 /** Returns the options with which a command gets this run from the scenario's file. */

@@ -46,13 +46,15 @@ export interface Scenario {
    * seed.
    */
   readonly fixedSeed: boolean
-  /** The failure that the scenario was saved for. */
+  /** Present in a saved failure and in a recording of `serve`. */
   readonly saved?:
     | {
         /** The release of etcdsim that saved it. */
         readonly release: string
-        /** What failed, such as `invariant election-safety`. */
-        readonly failure: string
+        /** What failed, such as `invariant election-safety`. Absent in a recording. */
+        readonly failure?: string | undefined
+        /** The file that a command has shrunk to this one. */
+        readonly scenario?: string | undefined
       }
     | undefined
   /** What a saved failure depends on outside its file. It gets no verdict without that. */

@@ -606,10 +606,15 @@ export const scenarioSchema = z.strictObject({
   saved: z
     .strictObject({
       release: stringSchema.describe('The release of etcdsim that saved the file.'),
-      failure: stringSchema.describe('What failed, such as `invariant election-safety`.'),
+      failure: stringSchema
+        .optional()
+        .describe('What failed, such as `invariant election-safety`. A recording has none.'),
+      scenario: stringSchema.optional().describe('The file that a command has shrunk to this one.'),
     })
     .optional()
-    .describe('The failure that the file was saved for. If the run passes, `run` says so.'),
+    .describe(
+      'Marks a saved failure or a recording. `run` says so if the failure is gone, or the recording is from another minor release.',
+    ),
   needs: z
     .strictObject({
       properties: z.array(stringSchema).optional().describe('The names of properties in code.'),

@@ -154,7 +154,7 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
   if (notSimulated.hasEtcd) found.push(...notSimulated.listFailures(now, true))
 
   const isAsWritten =
-    !hasGeneratedFaults && !simulation.options.isDrawn && scenario.saved === undefined
+    !hasGeneratedFaults && !simulation.options.isDrawn && scenario.saved?.failure === undefined
   const warnings = [
     ...faults.warnings,
     ...bugs.warnings,

@@ -1,8 +1,13 @@
+import { packageVersion } from '../../harness/files/package.ts'
 import { namesDefinedBy } from '../../harness/scenario/parse-steps.ts'
+import { RECORDING_TITLE } from '../../harness/scenario/saved.ts'
+import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
 import type { SerializedScenario } from '../../harness/scenario/serialize/serialize.ts'
 import { serializeScenario } from '../../harness/scenario/serialize/serialize.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { isEffective } from '../../world/actions/effects.ts'
+import { withoutTrigger } from '../../world/actions/triggers.ts'
+import type { SimulatedWorld } from '../../world/world.ts'
 import type { Session } from './session.ts'
 
 /**
@@ -27,5 +32,23 @@ export function serializeSession({ run }: Session): SerializedScenario {
       ? step
       : { ...step, check: { location: null } },
   )
-  return serializeScenario({ ...scenario, steps, title: `Recorded session: ${scenario.title}` })
+  return serializeScenario({
+    ...scenario,
+    steps: steps.map((step) => nameTargets(step, run.world)),
+    title: `${RECORDING_TITLE}${scenario.title}`,
+    saved: { release: packageVersion() },
+  })
+}
+
+/** Binds the roles of a step to the machines that had them, since another release may elect another leader. */
+function nameTargets(step: ScenarioStep, world: SimulatedWorld): ScenarioStep {
+  const bind = (action: Action): Action => {
+    if (action.kind === 'trigger') return { ...action, action: bind(action.action) }
+    if (action.kind !== 'select') return action
+    const machines = world.machinesOf(action.name)
+    return machines === undefined ? action : { ...action, machines }
+  }
+  if (!step.actions.some((action) => withoutTrigger(action).kind === 'select')) return step
+  const { written: _, ...unwritten } = step
+  return { ...unwritten, actions: step.actions.map(bind) }
 }

@@ -265,7 +265,10 @@ export type InstantAction = (
       readonly kind: 'select'
       readonly role: 'leader' | 'follower' | 'followers'
       readonly name: string
-      /** The selected machines; empty if none had the role. Set only in the trace. */
+      /**
+       * The selected machines; empty if none had the role. The trace always has them. If they are
+       * given, the role is not looked up.
+       */
       readonly machines?: readonly string[]
     }
   /** Ends all `pause` faults of a machine. */

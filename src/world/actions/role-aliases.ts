@@ -60,7 +60,7 @@ export class RoleAliases {
   }
 
   private select(core: Core, action: SelectAction): SelectAction {
-    const machines = findMachinesWithRole(core, action.role)
+    const machines = action.machines ?? findMachinesWithRole(core, action.role)
     this.machines.set(action.name, machines)
     return { ...action, machines }
   }

@@ -127,6 +127,7 @@ duration: 20s
     expect:
       - { at: 16s, store: { /a: "1" }, on: leader }
     duration: 17s
+    etcd-version: "3.6"
     "
   `)
 })
@@ -155,5 +156,5 @@ test('fuzz reports and shrinks the own failure of a scenario that fails without 
   )
 
   expect(out).toMatch(/Received: leader: "m1".*fails without any fault/s)
-  expect(readShrunk(join(output, 'own-1/shrunk.yaml'))).toBe(text)
+  expect(readShrunk(join(output, 'own-1/shrunk.yaml'))).toBe(`${text}etcd-version: "3.6"\n`)
 })

@@ -2,13 +2,15 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
-import { builtinPath } from '../../../src/harness/files/package.ts'
-import { runScenario, seconds } from '../../../src/index.ts'
+import { builtinPath, packageVersion } from '../../../src/harness/files/package.ts'
+import { parseScenario } from '../../../src/harness/scenario/parse.ts'
+import { runScenario, Simulation, seconds } from '../../../src/index.ts'
 import { relocateToLoopback } from '../../../src/interop/serve/loopback-addresses.ts'
 import { serializeSession } from '../../../src/interop/serve/recording.ts'
 import { Session } from '../../../src/interop/serve/session.ts'
 import { loadScenario } from '../../../src/node.ts'
 import type { Action } from '../../../src/world/actions/action.ts'
+import { listHosts } from '../../../src/world/actions/role-aliases.ts'
 import { longTest } from '../../support/long-suite.ts'
 
 /** An exception in the simulation fails the test. */
@@ -125,4 +127,37 @@ test('a recording omits scenario steps after the end of the session', () => {
   const { run } = replay(session)
 
   expect(run.fingerprint).toBe(session.run.fingerprint)
+})
+
+longTest.each([
+  '{ crash: leader }',
+  '{ crash: followers, duration: 2s }',
+  '{ isolate: leader, duration: 3s, as: cut }',
+  '{ partition: [[leader], [followers]], duration: 3s }',
+  '{ when: { kind: kv.changed }, pause: leader, duration: 1s }',
+  '{ remove-member: follower }',
+])('a recording of %s hits the same machines under any seed', (step) => {
+  const text = `cluster: 3\nduration: 30s\nsteps:\n- { at: 10s, ${step.slice(1)}\n- { at: 11s, etcdctl: put a 1, allow-failure: true }`
+  const session = new Session(parseScenario(text, { file: 'a.yaml', read: () => undefined }), {
+    isRecording: true,
+    onError,
+  })
+  session.run.runUntil(seconds(20))
+  const listHits = ({ trace }: Simulation) =>
+    [...trace].flatMap(({ event }) =>
+      event.kind === 'action.applied' && !/trigger|etcdctl|request/.test(event.action.kind)
+        ? listHosts(event.action)
+        : [],
+    )
+
+  const { scenario, run } = replay(session)
+
+  expect(run.fingerprint).toBe(session.run.fingerprint)
+  expect(scenario.saved).toEqual({ release: packageVersion() })
+  expect(listHits(session.run)).not.toEqual([])
+  for (const seed of ['2', '3', '4', '5']) {
+    const other = Simulation.start(scenario, { seed })
+    other.runToEnd()
+    expect(listHits(other)).toEqual(listHits(session.run))
+  }
 })

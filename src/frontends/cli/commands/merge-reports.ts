@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
+import { describeOtherRelease } from '../../../base/release.ts'
 import { compareStrings } from '../../../base/sorted.ts'
 import { formatShare } from '../../../base/text/format-count.ts'
 import { packageVersion } from '../../../harness/files/package.ts'
@@ -26,6 +27,7 @@ import {
 } from '../reporters/run-report.ts'
 import { countRuns, type Shard } from '../run/plan.ts'
 import {
+  listReleases,
   type PlannedBatch,
   type PlanRecord,
   parseResumeFile,
@@ -80,7 +82,9 @@ export async function mergeReportsCommand(
   const { unmetFiles } = tally
   const isInconclusive = (file: string) =>
     searchProblems.length > unmetFiles.length || unmetFiles.includes(file)
+  const releases = listReleases(jobs.map(({ plan }) => plan)).toSorted()
   const lines = [
+    ...releases.flatMap((one) => describeOtherRelease('A result', one, packageVersion()) ?? []),
     ...formatSummaries(all, isInconclusive),
     ...formatKnownCauses(all),
     ...formatFailures(failed, terminal.name),
@@ -94,7 +98,7 @@ export async function mergeReportsCommand(
     `${all.length - failed.length - expectedFailures} passed, ${failed.length} failed, ${expectedFailures} failed as expected${gaps.length === 0 ? '' : ', incomplete'}`,
   ]
   const invalid = invalidFiles.map((file) => `${file} is not a valid scenario.`)
-  const versions = { etcdsim: packageVersion(), node: process.versions.node }
+  const versions = { etcdsim: releases.join(' and '), node: process.versions.node }
   const notRun = jobs.reduce((sum, job) => sum + countMissingRuns(job), 0)
   for (const spec of reporters) {
     const job = { count: all.length + notRun, invalidFiles: [], versions, bugs: [] }

@@ -4,7 +4,7 @@ import { createServer } from 'node:http'
 import { basename, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { isLoopbackAddress } from '../../../base/address.ts'
-import { builtinScenarios, PACKAGE_FOLDER } from '../../../harness/files/package.ts'
+import { builtinScenarios, PACKAGE_FOLDER, packageVersion } from '../../../harness/files/package.ts'
 import { TWO_WORLDS } from '../../../harness/scenario/lessons.ts'
 import { listen } from '../../../interop/serve/listeners.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
@@ -41,7 +41,9 @@ export async function playgroundCommand(
   // The argument may be a link copied from the playground. Its fragment selects the run and the
   // time.
   const [, fragment = ''] = /#(.*\bs=.*)$/.exec(arg ?? '') ?? []
-  const link = parseLink(fragment) ?? { run: { scenarioName: arg ?? 'new-cluster', steps: [] } }
+  const link: Link = parseLink(fragment) ?? {
+    run: { scenarioName: arg ?? 'new-cluster', steps: [] },
+  }
   const run = {
     ...link.run,
     ...(seed !== undefined && { seed }),
@@ -51,6 +53,7 @@ export async function playgroundCommand(
   const custom = readArgument(run, options, terminal)
   const start = formatLink({
     ...link,
+    release: link.release ?? packageVersion(),
     run: { ...run, scenarioName: custom?.name ?? run.scenarioName },
   })
   const scenarios = custom === undefined ? [] : [custom]

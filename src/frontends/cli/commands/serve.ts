@@ -6,6 +6,7 @@ import { type EtcdVersion, hasV3Api } from '../../../base/version.ts'
 import { quotePath } from '../../../harness/files/platform.ts'
 import { tuneV8ForServer } from '../../../harness/files/v8-flags.ts'
 import { FailedRunError } from '../../../harness/run/step-runner.ts'
+import { readSaved } from '../../../harness/scenario/saved.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { createDefaultScenario } from '../../../interop/serve/default-scenario.ts'
 import type {
@@ -17,6 +18,7 @@ import { startServer } from '../../../interop/serve/server.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { handleCommandError } from '../error-handler.ts'
 import { openScenario } from '../open-scenario.ts'
+import type { OwnDocument } from '../own-file.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { type OutputFile, writeScenario } from '../write-file.ts'
 
@@ -57,7 +59,7 @@ export async function serveCommand(
   const record =
     options.record === undefined
       ? undefined
-      : { path: options.record, example: '--record session.yaml' }
+      : { path: options.record, example: '--record session.yaml', isEarlierVersion: isRecording }
   findBugs(bugs)
   const opened = await openServedScenario(file, options, terminal)
   const seed = options.seed ?? opened.seed
@@ -110,6 +112,12 @@ export async function serveCommand(
   if (failure === undefined) return 0
   terminal.err(`${failure.message}\n`)
   return 1
+}
+
+/** A recording with expectations has become the user's own test. */
+function isRecording(existing: OwnDocument): boolean {
+  const saved = readSaved(existing)
+  return saved !== undefined && saved.failure === undefined && !('expect' in existing)
 }
 
 /** Loads the scenario of `serve` or `exec`. The default is a healthy three-member cluster. */

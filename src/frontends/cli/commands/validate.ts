@@ -146,7 +146,7 @@ function findNotSimulatedSettings(file: string, raw: string): readonly Issue[] {
         ? parseScenario(raw, { file, read: new IncludedFiles(file).read })
         : provisionOneMachine(file, raw)
     const { warnings = [], unusedItems = [] } = probeSkipped(scenario) ?? {}
-    const unused = scenario.saved === undefined ? unusedItems : []
+    const unused = scenario.saved?.failure === undefined ? unusedItems : []
     return [...warnings, ...unused].map((warning) => toIssue(file, warning))
   } catch (thrown) {
     // The linter has already reported why the file is invalid.

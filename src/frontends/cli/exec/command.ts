@@ -19,7 +19,7 @@ import { Simulation } from '../../../harness/engine/simulation.ts'
 import { formatEtcdsimCommand } from '../../../harness/files/launch.ts'
 import { packageVersion } from '../../../harness/files/package.ts'
 import { toPortablePath } from '../../../harness/files/platform.ts'
-import { describeSaved } from '../../../harness/files/saved-failure.ts'
+import { describeForeignFile, describeSaved } from '../../../harness/files/saved-failure.ts'
 import { requireNeeds, THIS_FOLDER } from '../../../harness/run/needs.ts'
 import { parseSteps } from '../../../harness/scenario/parse-steps.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
@@ -54,6 +54,7 @@ import { findGaps } from '../../../search/untested.ts'
 import { isHarmful } from '../../../world/actions/action-properties.ts'
 import { withoutTrigger } from '../../../world/actions/triggers.ts'
 import { openServedScenario } from '../commands/serve.ts'
+import type { OwnDocument } from '../own-file.ts'
 import { withProgramName } from '../program-name.ts'
 import { type ReportedRun, reportSearch } from '../report-search.ts'
 import { listReportFiles, openReporters, type ReporterSpec } from '../reporters/open-reporter.ts'
@@ -220,6 +221,8 @@ class ExecJob {
 
   /** Reports the first replay that fails. Returns true if none does, and the faults had an effect. */
   async replay(file: string): Promise<boolean> {
+    const note = describeForeignFile(this.base, file)
+    if (note !== undefined) this.terminal.err(`${note}\n`)
     const reporter = this.openReporter(1)
     // A saved scenario gives `allow-failure` to the faults that were generated.
     const steps = this.base.steps.filter(
@@ -373,7 +376,8 @@ function createSpace(base: Scenario, baseline: Execution, options: FaultOptions)
 function prepareShrunkFile(directory: string) {
   const example = '--output out'
   createOutputDirectory({ path: directory, example })
-  return { path: toPortablePath(join(directory, 'shrunk.yaml')), example }
+  const path = toPortablePath(join(directory, 'shrunk.yaml'))
+  return { path, example, isEarlierVersion: (existing: OwnDocument) => 'saved' in existing }
 }
 
 const OVERLAP_HINT =

@@ -97,7 +97,7 @@ function renderJobSummary({ job, end, count, checked, lines }: JobSummary): stri
     `${formatTotals(count, job, end)} (${formatVersions(job)})`,
     formatEarlyStop(job, end),
     checked === null ? '' : formatChecked(checked),
-    ...(end.problems ?? []),
+    ...(end.problems ?? []).map(escapeCell),
   ]
     .filter((paragraph) => paragraph !== '')
     .join('\n\n')
@@ -112,18 +112,24 @@ function renderJobSummary({ job, end, count, checked, lines }: JobSummary): stri
 function renderRow(failed: FailedLine): string {
   const { name, text, command } = failed
   const reason = escapeCell(text)
-  const reproCell =
-    command === undefined ? '' : `\`${command.replaceAll('|', '\\|').replace(/[`\n]/g, ' ')}\``
+  const reproCell = command === undefined ? '' : formatCodeCell(command)
   return `| ${escapeCell(name)} | ${escapeCell(formatFailingSeeds(failed))} | ${reason} | ${reproCell} |`
+}
+
+/** A code span is delimited by more backticks than it contains in a row. */
+function formatCodeCell(text: string): string {
+  const longest = Math.max(0, ...(text.match(/`+/g) ?? []).map(({ length }) => length))
+  const [fence, space] = ['`'.repeat(longest + 1), longest > 0 ? ' ' : '']
+  const code = escapeOutput(text).replaceAll('|', '\\|').replaceAll('\n', ' ')
+  return `${fence}${space}${code}${space}${fence}`
 }
 
 const MAX_CELL_LENGTH = 1000
 
 /** Escapes Markdown and HTML and collapses whitespace, for use in a table cell. */
 const escapeCell = (text: string): string =>
-  text
-    .slice(0, MAX_CELL_LENGTH)
-    .replace(/[\\`*_[\]|]/g, (char) => `\\${char}`)
+  escapeOutput(text.slice(0, MAX_CELL_LENGTH))
+    .replace(/[\\`*_~$[\]|]/g, (char) => `\\${char}`)
     .replaceAll('&', '&amp;')
     .replaceAll('<', '&lt;')
     .replace(/\s+/g, ' ')

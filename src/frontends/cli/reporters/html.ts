@@ -46,6 +46,13 @@ class HtmlReport {
   private readonly results = new Map<string, ScenarioResults>()
   private readonly sources = new Map<string, Source | null>()
 
+  private readonly release: string
+
+  /** @param release The release of etcdsim that made the runs. */
+  constructor(release: string) {
+    this.release = release
+  }
+
   add(report: RunReport): void {
     const { file, seed, verdict, reasons, failures, reproCommand, stats } = report
     const results = this.results.get(file) ?? {
@@ -94,7 +101,8 @@ class HtmlReport {
     const source = this.sources.get(file)
     if (!source) return { link: null, obstacle: 'its scenario file was not found' }
     const run = { scenarioName: file, steps: [], bugs, etcdVersion, strict, failOnKnownBugs }
-    return { link: formatLink({ run: seed === source.seed ? run : { ...run, seed } }) }
+    const { release } = this
+    return { link: formatLink({ release, run: seed === source.seed ? run : { ...run, seed } }) }
   }
 }
 
@@ -118,7 +126,7 @@ function readSource({ file, etcdVersion }: RunReport): Source | null {
 
 /** @throws {SimError} CLI_PLAYGROUND_NOT_BUILT. */
 export function htmlReporter({ outRaw }: ReportOutput, job: JobInfo): Reporter {
-  const html = new HtmlReport()
+  const html = new HtmlReport(job.versions.etcdsim)
   const checks = new CheckTally()
   return {
     add(report) {

@@ -14,14 +14,15 @@ import {
 } from './run-report.ts'
 
 /**
- * Writes TAP (Test Anything Protocol) version 14: one test point per run and per invalid file.
+ * Writes TAP (Test Anything Protocol) version 13: one test point per run and per invalid file.
+ * Perl's `prove` refuses version 14, and reads only block collections in the YAML of a failure.
  *
  * Source: testanything.org.
  */
 export function tapReporter({ out, name }: ReportOutput, job: JobInfo): Reporter {
   let number = 0
   const checks = new CheckTally()
-  out(`TAP version 14\n# ${formatVersions(job)}\n`)
+  out(`TAP version 13\n# ${formatVersions(job)}\n`)
   if (job.count < Infinity) out(`1..${job.count + job.invalidFiles.length}\n`)
   for (const { file, issues } of job.invalidFiles) {
     number += 1
@@ -56,12 +57,8 @@ function formatTestPoint(report: RunReport, number: number, program: string): re
     `severity: ${verdict === 'crashed' ? 'crash' : 'fail'}`,
     `message: ${quoteYaml(formatCause(failures[0] ?? { message: reasons[0] ?? '' }))}`,
     ...failures.slice(0, 1).flatMap(formatFailureFields),
-    ...(reasons.length < 2
-      ? []
-      : ['also:', ...reasons.slice(1).map((text) => `  - ${quoteYaml(text)}`)]),
-    ...(details.length === 0
-      ? []
-      : ['details:', ...details.map((text) => `  - ${quoteYaml(text)}`)]),
+    ...(reasons.length < 2 ? [] : ['also:', ...reasons.slice(1).map(formatItem)]),
+    ...(details.length === 0 ? [] : ['details:', ...details.map(formatItem)]),
     ...(stats === null ? [] : [`fingerprint: ${quoteYaml(stats.fingerprint)}`]),
     `reproduce: ${quoteYaml(withProgramName(reproCommand, program))}`,
   ]
@@ -84,7 +81,10 @@ const formatFailureFields = ({
   ...(location === null
     ? []
     : [
-        `at: { file: ${quoteYaml(location.file)}, line: ${location.line}, column: ${location.column} }`,
+        'at:',
+        `  file: ${quoteYaml(location.file)}`,
+        `  line: ${location.line}`,
+        `  column: ${location.column}`,
         `source: ${quoteYaml(location.excerpt)}`,
       ]),
 ]
@@ -92,6 +92,10 @@ const formatFailureFields = ({
 /** Escapes `\` and `#` and collapses whitespace, for use in a test point's description. */
 const escapeDescription = (text: string): string =>
   text.replace(/[\\#]/g, (char) => `\\${char}`).replace(/\s+/g, ' ')
+
+/** `prove` takes an item for a mapping if a colon follows its first word, even within quotes. */
+const formatItem = (text: string): string =>
+  `  - ${quoteYaml(text).replace(/^(\S*\s*):(?=\s)/, '$1\\x3a')}`
 
 /** Quotes a YAML string. Every JSON string is valid YAML. */
 const quoteYaml = (text: string): string => JSON.stringify(text)

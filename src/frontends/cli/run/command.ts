@@ -6,6 +6,7 @@
 // remaining files implement individual options, such as `--watch`, `--resume` and `--shrink`.
 
 import { throwIssue } from '../../../base/errors.ts'
+import { describeOtherRelease } from '../../../base/release.ts'
 import type { Micros } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import { packageVersion } from '../../../harness/files/package.ts'
@@ -22,7 +23,7 @@ import type { ExitCode, Terminal } from '../terminal.ts'
 import { openTaskPool } from '../worker-pool.ts'
 import { FileGuard } from '../write-file.ts'
 import { type ExtensionOptions, listModuleFiles, loadExtensions } from './extensions.ts'
-import { type FailedRuns, readFailedRuns } from './failed-runs.ts'
+import { describeLostFailures, type FailedRuns, readFailedRuns } from './failed-runs.ts'
 import { planRuns, type RunPlan, type ScenarioRequest, type Shard } from './plan.ts'
 import { createPlanSubject } from './plan-subject.ts'
 import { ResumeFile, toResumeOutput } from './resume-file.ts'
@@ -99,7 +100,10 @@ async function runOnce(
     terminal.err(renderIssues(loaded.invalidFiles.flatMap(({ issues }) => issues)))
   }
   terminal.err(formatWarnings(loaded.warnings) + formatSkipped(loaded.skipped))
-  if (inputs.isReportIncomplete)
+  const { previous } = inputs
+  const foreign = describeOtherRelease(`"${options.failed}"`, previous.release, packageVersion())
+  if (foreign !== undefined) terminal.err(`warning: ${foreign}\n`)
+  if (previous.stoppedEarly)
     terminal.err(
       `warning: "${options.failed}" is incomplete. The runs that it lacks are not run.\n`,
     )
@@ -115,6 +119,7 @@ async function runOnce(
       : inputs.requests.map((request) => limitIfNotSimulated(request, settings, options))
   const plan = planRuns(requests, { seed, seeds, shard, isSearch, inRounds: maxTime !== undefined })
   const resumeFile = options.resume === undefined ? null : new ResumeFile(options.resume, settings)
+  terminal.err(resumeFile?.describeOtherReleases() ?? '')
   const jobs = chooseJobCount(plan, settings, options.jobs, terminal)
   const pool = openTaskPool(RUN_TASKS, settings, jobs, terminal)
   resumeFile?.addPlan(
@@ -150,6 +155,7 @@ async function runOnce(
     shrinker,
     isPartial,
     isStrict,
+    problemOfPass: describeLostFailures(previous, terminal.name),
   })
   const { tally, hasPassed } = await reportSearch(subject, {
     count: plan.count,
@@ -219,11 +225,17 @@ interface JobInputs {
   readonly bugs: readonly string[]
   readonly etcdVersion: EtcdVersion | undefined
   readonly extensions: ExtensionOptions
-  /** True if the job that wrote the report of `--failed` stopped early. */
-  readonly isReportIncomplete: boolean
+  /** The report of `--failed`, or an empty one. */
+  readonly previous: FailedRuns
 }
 
-const NO_FAILED_RUNS: FailedRuns = { runs: [], invalidFiles: [], bugs: [] }
+const NO_FAILED_RUNS: FailedRuns = {
+  runs: [],
+  invalidFiles: [],
+  bugs: [],
+  release: packageVersion(),
+  seedCount: 0,
+}
 
 async function loadInputs(
   args: readonly string[],
@@ -253,8 +265,7 @@ async function loadInputs(
     const seeds = seedsByFile.get(scenario.file ?? '')
     return seeds === undefined ? [{ scenario }] : seeds.map((seed) => ({ scenario, seed }))
   })
-  const isReportIncomplete = previous.stoppedEarly === true
-  return { requests, loaded, bugs, etcdVersion, extensions, isReportIncomplete }
+  return { requests, loaded, bugs, etcdVersion, extensions, previous }
 }
 
 /** @throws {SimError} CLI_OUTPUT_CONFLICT, CLI_CANNOT_WRITE. */

@@ -1,7 +1,12 @@
 import { readFileSync } from 'node:fs'
 import { throwIssue } from '../../../base/errors.ts'
+import { describeOtherRelease, UNNAMED_RELEASE } from '../../../base/release.ts'
+import { shellQuote } from '../../../base/text/shell-quote.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
+import { packageVersion } from '../../../harness/files/package.ts'
+import { quotePath } from '../../../harness/files/platform.ts'
 import type { RunReport } from '../reporters/run-report.ts'
+import { formatExtensionArgs } from './extensions.ts'
 
 /** The failures in an earlier JSON report. */
 export interface FailedRuns {
@@ -14,6 +19,10 @@ export interface FailedRuns {
   readonly etcdVersion?: EtcdVersion | undefined
   readonly extensions?: RunReport['extensions']
   readonly stoppedEarly?: boolean | undefined
+  /** The release of etcdsim that wrote the report. */
+  readonly release: string
+  /** The number of seeds in the report. */
+  readonly seedCount: number
 }
 
 /**
@@ -23,6 +32,7 @@ export interface FailedRuns {
 export function readFailedRuns(path: string): FailedRuns {
   try {
     const {
+      etcdsim: release = UNNAMED_RELEASE,
       runs,
       bugs = [],
       invalidFiles = [],
@@ -31,6 +41,8 @@ export function readFailedRuns(path: string): FailedRuns {
     if (runs?.every(({ injected }) => injected === undefined)) {
       const failed = runs.filter(({ verdict }) => verdict === 'failed' || verdict === 'crashed')
       return {
+        release,
+        seedCount: new Set(runs.map(({ seed }) => seed)).size,
         runs: failed.map(({ file, seed }) => ({ file, seed })),
         invalidFiles: invalidFiles.map(({ file }) => file),
         bugs,
@@ -49,7 +61,26 @@ export function readFailedRuns(path: string): FailedRuns {
   })
 }
 
+/** The fewest seeds that are worth trying in the search for a lost failure. */
+const MIN_SEEDS = 100
+
+/** Returns why it proves nothing that the failed runs pass, if they are from another minor release. */
+export function describeLostFailures(previous: FailedRuns, program: string): string | undefined {
+  const { runs, bugs, etcdVersion, extensions = {}, release, seedCount } = previous
+  const note = describeOtherRelease('The report', release, packageVersion())
+  if (note === undefined || runs.length === 0) return undefined
+  const args = [
+    ...new Set(runs.map(({ file }) => quotePath(file))),
+    `--seeds 1..${Math.max(MIN_SEEDS, seedCount)}`,
+    ...bugs.map((bug) => `--bug ${shellQuote(bug)}`),
+    ...(etcdVersion === undefined ? [] : [`--etcd-version ${etcdVersion}`]),
+    ...formatExtensionArgs(extensions),
+  ]
+  return `${note} Its failed runs pass now, but the bug may remain. Search again: ${program} run ${args.join(' ')}`
+}
+
 interface Report {
+  readonly etcdsim: string
   readonly stoppedEarly: boolean
   readonly runs: readonly RunReport[]
   readonly invalidFiles: readonly { readonly file: string }[]

@@ -26,11 +26,13 @@ interface JobContext {
   readonly isPartial: boolean
   /** True if the job is not a search, and has a strict run. */
   readonly isStrict: boolean
+  /** Why the job fails although none of its runs does. */
+  readonly problemOfPass: string | undefined
 }
 
 export function createPlanSubject(
   plan: RunPlan,
-  { pool, settings, resumeFile, shrinker, isPartial, isStrict }: JobContext,
+  { pool, settings, resumeFile, shrinker, isPartial, isStrict, problemOfPass }: JobContext,
 ): Subject<PlannedRun, FinishedRun> {
   const points = [
     ...new Set(settings.scenarios.flatMap((one) => listCoveragePoints(one.fuzz ?? one))),
@@ -78,6 +80,7 @@ export function createPlanSubject(
     },
     shrink: async (failed, budget) => shrinker?.shrinkAndSave(failed.run, failed, budget),
     listProblems(tally) {
+      if (problemOfPass && tally.runs > 0 && tally.failures === 0) return [problemOfPass]
       if (isPartial || tally.runs === 0) return []
       return settings.search ? tally.listProblems() : tally.listProblemsWithoutSearch(isStrict)
     },

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { appendFileSync, readFileSync, truncateSync } from 'node:fs'
 import { throwIssue } from '../../../base/errors.ts'
 import { parseJsonObject } from '../../../base/json.ts'
+import { UNNAMED_RELEASE } from '../../../base/release.ts'
 import { packageVersion } from '../../../harness/files/package.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import type { RunReport } from '../reporters/run-report.ts'
@@ -23,6 +24,8 @@ export interface RunRecord extends RunReport {
 export interface PlanRecord {
   /** Identifies the job. It is the same for all shards. */
   readonly job: string
+  /** The release of etcdsim that ran it. */
+  readonly release: string
   readonly shard: Shard
   /** The runs of the whole job, not only of this shard. */
   readonly batches: readonly PlannedBatch[]
@@ -81,12 +84,25 @@ export class ResumeFile {
     )
     const record: PlanRecord = {
       job,
+      release: packageVersion(),
       shard: plan.shard,
       batches,
       invalidFiles,
       replaces: replaces.map((earlier) => earlier.job),
     }
     this.append(record)
+  }
+
+  /** Returns a warning for each other release that has written to the file, as lines. */
+  describeOtherReleases(): string {
+    const current = packageVersion()
+    return listReleases(this.content.plans)
+      .filter((release) => release !== current)
+      .map(
+        (release) =>
+          `warning: "${this.path}" has results of etcdsim ${release}, which ${current} does not reuse. Those runs are repeated.\n`,
+      )
+      .join('')
   }
 
   /** Returns the recorded report of a run, or undefined if it has not run with this input. */
@@ -137,6 +153,10 @@ export class ResumeFile {
     return input
   }
 }
+
+export const listReleases = (plans: readonly PlanRecord[]): readonly string[] => [
+  ...new Set(plans.map(({ release }) => release)),
+]
 
 const hash = (value: unknown): string =>
   createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 16)
@@ -221,7 +241,8 @@ export function parseResumeFile(text: string): ResumeContent {
 
 function parseRecord(line: string): PlanRecord | RunRecord | undefined {
   const record: Partial<PlanRecord & RunRecord> = parseJsonObject(line) ?? {}
-  if (typeof record.job === 'string' && Array.isArray(record.batches)) return record as PlanRecord
+  if (typeof record.job === 'string' && Array.isArray(record.batches))
+    return { release: UNNAMED_RELEASE, ...record } as PlanRecord
   return typeof record.input === 'string' && typeof record.verdict === 'string'
     ? (record as RunRecord)
     : undefined

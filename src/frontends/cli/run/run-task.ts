@@ -1,5 +1,6 @@
 import { assertDefined } from '../../../base/assert.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
+import { describePassOfSaved } from '../../../harness/files/saved-failure.ts'
 import { checkDeterminism } from '../../../harness/run/determinism-check.ts'
 import { formatReproCommand, runWithWhatIfs } from '../../../harness/run/run.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
@@ -147,12 +148,12 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, TaskResult> 
     })
     if (traceOn === 'all' || !hasExpectedOutcome(report)) traces?.write(run, report)
     const exempt = report.verdict === 'failed' ? {} : reportExemptions(run, found?.exemptions)
-    const saved = found === undefined && report.verdict === 'passed' ? scenario.saved : undefined
+    const note = !found && report.verdict === 'passed' && describePassOfSaved(scenario)
     return {
       ...report,
       ...(found && describeFaults(found, report)),
       ...exempt,
-      ...(saved && { notes: [...(exempt.notes ?? []), describeLostFailure(saved)] }),
+      ...(note && { notes: [...(exempt.notes ?? []), note] }),
       ...(found?.hasClients !== undefined && { hasClients: found.hasClients }),
       ...(found?.gaps && { gaps: found.gaps }),
       ...(found && report.customChecks && { customChecks: found.customChecks }),
@@ -169,9 +170,6 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, TaskResult> 
     return loaded.bugs.length > 0 ? { ...report, idleBugs: listIdleBugs() } : report
   }
 }
-
-const describeLostFailure = ({ release, failure }: NonNullable<Scenario['saved']>): string =>
-  `The failure that release ${release} saved (${failure}) no longer occurs with this seed. To see whether it is fixed, try other --seeds, or \`fuzz\` on this file.`
 
 function describeFaults(
   { faults, failsWithoutFaults }: CaseResult,

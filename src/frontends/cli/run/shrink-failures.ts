@@ -1,6 +1,7 @@
 // Shrinks and saves a failure of `run --shrink` or `fuzz`. It writes to stderr, because its result
 // depends on the speed of the computer and stdout may be a report.
 
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { SimError } from '../../../base/errors.ts'
 import { InterruptedError } from '../../../base/interruption.ts'
@@ -16,6 +17,7 @@ import { LOG_INTERVAL_MS } from '../../../search/progress-logger.ts'
 import type { ShrinkBudget } from '../../../search/search.ts'
 import { shrinkScenario } from '../../../search/shrink/scenario.ts'
 import { describeNeededClients } from '../../../search/strategies/generated-clients.ts'
+import { readOwnDocument } from '../own-file.ts'
 import { formatRunName } from '../reporters/run-report.ts'
 import { resolveScenarioFile } from '../scenario-files.ts'
 import type { Terminal } from '../terminal.ts'
@@ -38,7 +40,7 @@ export class FailureShrinker {
   private readonly settings: RunSettings
   private readonly terminal: Terminal
   private readonly output: string
-  private readonly folders = new Set<string>()
+  private readonly paths = new Set<string>()
 
   constructor(settings: RunSettings, terminal: Terminal, output = '.etcdsim') {
     this.settings = settings
@@ -51,19 +53,20 @@ export class FailureShrinker {
    * @throws {SimError} CLI_OUTPUT_CONFLICT, CLI_CANNOT_WRITE.
    */
   async shrinkAndSave(run: PlannedRun, report: TaskResult, budget: ShrinkBudget): Promise<void> {
-    const { terminal, settings, folders, output } = this
+    const { terminal, settings } = this
     const shrunk = await this.shrink(run, report, budget)
     if (shrunk === undefined) return
-    // Scenarios in different directories can have the same name.
-    const name = toFileName(report)
-    const folder = folders.has(name) ? `${name}-${folders.size + 1}` : name
-    folders.add(folder)
-    const path = toPortablePath(join(output, folder, 'shrunk.yaml'))
-    const file = { path, example: '--output out', createsDirectory: true }
+    const path = this.choosePath(report)
+    const file = {
+      path,
+      example: '--output out',
+      createsDirectory: true,
+      isEarlierVersion: () => true,
+    }
     terminal.files.claim([file])
     const needs = findNeeds(loadExtensions(settings.extensions), report.failures)
     const yaml = writeNeeds(
-      writeSaved(shrunk.yaml, shrunk.failure),
+      writeSaved(shrunk.yaml, shrunk.failure, run.scenario.etcdVersion, report.file),
       needs && { ...needs, module: settings.extensions.module },
     )
     writeScenario(terminal.files, file, { ...shrunk, yaml })
@@ -74,6 +77,20 @@ export class FailureShrinker {
     if (shrunk.hasGeneratedClients)
       terminal.err(`  ${describeNeededClients('--exclude workload')}\n`)
     terminal.err(`  Reproduce: ${terminal.name} run ${args.join(' ')}\n`)
+  }
+
+  /** Scenarios in different directories can have the same name, so a folder belongs to one file. */
+  private choosePath(report: TaskResult): string {
+    const name = toFileName(report)
+    for (let count = 1; ; count += 1) {
+      const folder = join(this.output, count === 1 ? name : `${name}-${count}`)
+      const path = toPortablePath(join(folder, 'shrunk.yaml'))
+      const isTaken =
+        existsSync(path) && Object(readOwnDocument(path)?.saved).scenario !== report.file
+      if (isTaken || this.paths.has(path)) continue
+      this.paths.add(path)
+      return path
+    }
   }
 
   private async shrink(run: PlannedRun, report: TaskResult, limits: ShrinkBudget) {

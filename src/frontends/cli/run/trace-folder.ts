@@ -11,7 +11,7 @@ const EXAMPLE = '--trace traces'
 /** Seeds are truncated to this length in file names. */
 const MAX_SEED_LENGTH = 64
 
-export const toSafeName = (text: string): string => text.replace(/[^\w.-]/g, '_')
+export const toSafeName = (text: string): string => text.replace(/[^\p{L}\p{M}\p{N}.-]/gu, '_')
 
 /** Returns the name of a file or directory for one run of a scenario, without an extension. */
 export const toFileName = ({ name, seed, fault }: RunReport): string =>

@@ -26,6 +26,7 @@ import {
 import { readIncludedFile } from '../included-file.ts'
 import { resolveLimits } from '../limits.ts'
 import { findStartablePrograms, warnOfUnknownPrograms } from '../programs.ts'
+import { readSaved } from '../saved.ts'
 import type { Scenario, ScenarioStep } from '../scenario.ts'
 import { DEFAULT_SEED } from '../scenario.ts'
 import {
@@ -161,6 +162,7 @@ export function resolveScenario(
   warnOfUnknownPrograms(context, stepShapes, programs)
   const name = options.file === null ? (shape.title ?? 'untitled') : baseName(options.file)
   const title = shape.title ?? name
+  const saved = readSaved(shape)
   const scenario: Scenario = {
     name,
     file: options.file,
@@ -169,7 +171,7 @@ export function resolveScenario(
     etcdVersion,
     seed: shape.seed ?? DEFAULT_SEED,
     fixedSeed: shape['fixed-seed'] ?? false,
-    ...(shape.saved && { saved: shape.saved }),
+    ...(saved && { saved }),
     ...(shape.needs && { needs: shape.needs }),
     expectedFailure:
       shape['expected-failure'] === undefined ? null : [shape['expected-failure']].flat(),

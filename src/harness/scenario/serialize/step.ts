@@ -88,6 +88,7 @@ function restoreRoles(
   const selects = step.actions.map(withoutTrigger).filter((action) => action.kind === 'select')
   const others = step.actions.slice(selects.length)
   if (selects.length === 0 || others.length === 0) return undefined
+  if (selects.some(({ machines }) => machines !== undefined)) return undefined
   const used = new Set<string>()
   const toRole = (name: string): string => {
     used.add(name)

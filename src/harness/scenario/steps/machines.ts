@@ -535,15 +535,27 @@ export const MACHINE_STEPS = {
       .strictObject({
         role: z.enum(MACHINE_ROLES).describe('The role to look up now.'),
         as: stringSchema.describe('The alias.'),
+        machines: z
+          .array(stringSchema)
+          .optional()
+          .describe(
+            'The machines to select, whatever their role. A recording of `serve` has those of its session.',
+          ),
       })
       .describe(
         'Looks up the machines that have a role now, and gives them a name, called an alias. Later steps can use the alias to refer to the same machines, even if their roles have changed. The role `follower` selects only the first follower, and `followers` selects all of them.\n\nA fault can define an alias without `select`. After `{ crash: leader, as: old }`, `old` stands for the machine that crashed.',
       ),
-    resolve({ context }, { role, as: name }) {
+    resolve({ context, path }, { role, as: name, machines }) {
+      for (const [index, machine] of machines?.entries() ?? [])
+        validateMachineName({ ...context, roles: null }, [...path, 'machines', index], machine)
       if (context.roles !== null) declareAlias(context.roles, name, role)
-      return { kind: 'select', role, name }
+      return { kind: 'select', role, name, ...(machines && { machines }) }
     },
-    serialize: ({ role, name }: ActionOfKind<'select'>) => ({ role, as: name }),
+    serialize: ({ role, name, machines }: ActionOfKind<'select'>) => ({
+      role,
+      as: name,
+      ...(machines && { machines: [...machines] }),
+    }),
   }),
   bug: defineInstantStep({
     schema: stringSchema.describe(
