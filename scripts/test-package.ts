@@ -1,5 +1,5 @@
-// Tests the packed tarball as a user would install it: in an empty project, by following the README,
-// the tutorials and the guides, and in each Node example.
+// Tests the package as a user would install it. The tarball is tried in an empty project and in each
+// Node example. The README, the tutorials and the guides are followed with a git URL of the checkout.
 // `npm run test:package -- TARBALL` tests that tarball instead of building one. With `--readme`, it
 // stops after the installation page and the README. Without it, it needs Node 24 or newer, because on
 // an older Node, npm installs older versions of Vitest and fast-check than users get.
@@ -30,6 +30,12 @@ import { runPage, writeTypeScriptFiles } from './docs/run-page.ts'
 const EXAMPLES = join(PACKAGE_FOLDER, 'docs/examples')
 const MANIFEST = JSON.parse(readFileSync(join(PACKAGE_FOLDER, 'package.json'), 'utf8'))
 const CURRENT_NODE = 24
+
+const CHECK_PROGRAM = `
+import { check, eventually } from 'etcdsim/testing'
+const properties = [eventually('it heals', ({ healthy }) => healthy)]
+console.log((await check(3, { seed: 1, runs: 3, properties })).runs)
+`
 
 const STACK_TRACE_PROGRAM = `
 import { scenario } from 'etcdsim'
@@ -165,6 +171,21 @@ function checkTimeline(project: string): void {
   assert.match(output, new RegExp(`fingerprint +${readFingerprints().get('new-cluster')} `))
 }
 
+function checkSearch(project: string): void {
+  writeFileSync(join(project, 'check.mjs'), CHECK_PROGRAM)
+  assert.equal(exec(project, 'node', 'check.mjs'), '3\n')
+  rmSync(join(project, 'check.mjs'))
+}
+
+/** Commits the files of the checkout, with their uncommitted changes, to a new repository. */
+function createRepository(folder: string): void {
+  exec(workspace, 'git', 'init', '--quiet', folder)
+  const git = (...args: string[]) =>
+    exec(PACKAGE_FOLDER, 'git', `--git-dir=${join(folder, '.git')}`, '--work-tree=.', ...args)
+  git('add', '--all')
+  git('-c', 'user.name=etcdsim', '-c', 'user.email=', 'commit', '--no-gpg-sign', '-qm', 'Test')
+}
+
 function checkLinks(project: string): void {
   const root = join(project, 'node_modules/etcdsim')
   const files = readdirSync(root, { recursive: true, encoding: 'utf8' })
@@ -297,7 +318,12 @@ async function leavingNoFiles(action: () => Promise<void>): Promise<void> {
 /** Follows the installation page in a new project, and then each of the other pages from there. */
 async function followDocumentation(pages: readonly string[]): Promise<void> {
   mkdirSync(readerProject)
+  createRepository(join(workspace, 'etcdsim'))
   await follow('docs/install.md')
+  await step('the package from git replays the timeline and runs a check', () => {
+    checkTimeline(readerProject)
+    checkSearch(readerProject)
+  })
   await step('the TypeScript of every page compiles', () => checkTypesOfPages(readerProject))
   for (const page of pages) await leavingNoFiles(() => follow(page))
 }
@@ -391,6 +417,7 @@ if (hasPrivateReports)
     assert.deepEqual(findDisclosures(join(emptyProject, 'node_modules/etcdsim')), []),
   )
 await step('npx etcdsim replays the timeline', () => checkTimeline(emptyProject))
+await step('the tarball runs a check', () => checkSearch(emptyProject))
 await (isReadmeOnly ? followDocumentation(['README.md']) : checkEveryUse())
 
 rmSync(workspace, { recursive: true })

@@ -26,7 +26,7 @@ const COMMAND_TIMEOUT_MS = 600_000
 const POLL_INTERVAL_MS = 20
 
 /** These are for a checkout. `.ci/run` and the package test have run them before any page. */
-const CHECKOUT_COMMAND = /^npm (?:ci && npm (?:start|test)|pack)(?: +#.*)?$/
+const CHECKOUT_COMMAND = /^npm ci && npm (?:start|test)(?: +#.*)?$/
 
 /**
  * @param page - The name of the page, for errors.
