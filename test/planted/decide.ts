@@ -1,9 +1,11 @@
 // Decides a written scenario as a search decides a generated run.
 
 import { readFileSync } from 'node:fs'
+import { parse } from 'yaml'
 import { formatCheckName, formatReason } from '../../src/harness/engine/failure.ts'
 import { Simulation } from '../../src/harness/engine/simulation.ts'
 import { loadScenario } from '../../src/harness/files/load-scenario.ts'
+import type { Step } from '../../src/harness/scenario/schema.ts'
 import { type Baseline, observeBaseline } from '../../src/harness/verdict/baseline.ts'
 import { describeExemption, selectCounted } from '../../src/harness/verdict/exemption.ts'
 import { listDistinctExits } from '../../src/harness/verdict/exits.ts'
@@ -38,11 +40,10 @@ export function decideScenario(path: string, given?: Baseline) {
 
 /** Decides a scenario as a user's search does, which takes its baseline from the same build. */
 export function searchScenario(path: string) {
-  const document = documentFromText(readFileSync(path, 'utf8'), {
-    file: path,
-    read: () => undefined,
-  })
-  const { run, exemptions } = createCases(runBaseline(document, '1'), '1', {}).run(0, [])
+  const text = readFileSync(path, 'utf8')
+  const document = documentFromText(text, { file: path, read: () => undefined })
+  const faults: readonly Step[] = parse(/^# Generated faults: (.+)/m.exec(text)?.[1] ?? '[]')
+  const { run, exemptions } = createCases(runBaseline(document, '1'), '1', {}).run(0, faults)
   return { baseline: undefined, ...summarize({ ...run, exemptions }) }
 }
 

@@ -5,7 +5,6 @@
 import type { KnownBug } from '../../analysis/invariants/known-bugs.ts'
 import { MIN_RECOVERY_US } from '../../analysis/invariants/tolerance.ts'
 import { type Micros, ms, type SimTime, seconds } from '../../base/time.ts'
-import { backoffDelayUs } from '../../etcd/discovery/registration.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
 import { describeViolation, type FailureFacts } from '../engine/failure.ts'
 import { rewind } from '../engine/rewind.ts'
@@ -25,12 +24,15 @@ export interface RecoveryCheck {
   readonly waivers: readonly Waiver[]
 }
 
+/** The longest pause of real etcd in discovery. It is stated here so that a defect of the simulated client cannot raise it. */
+const MAX_DISCOVERY_BACKOFF_US = seconds(256)
+
 /**
  * Returns the time that a cluster gets to recover after an outage. It allows for the backoff of TCP or of
  * discovery, which both grow with the outage, a restart by systemd, a slow join and several split votes.
  */
 export const recoveryTimeAfter = (outageUs: Micros): Micros =>
-  Math.max(maxStallAfter(outageUs), Math.min(outageUs, backoffDelayUs(Infinity))) + MIN_RECOVERY_US
+  Math.max(maxStallAfter(outageUs), Math.min(outageUs, MAX_DISCOVERY_BACKOFF_US)) + MIN_RECOVERY_US
 
 /** The name of the audit that a search adds after a test's body or a command. */
 export const RECOVERY_AUDIT = 'recovery-audit'
