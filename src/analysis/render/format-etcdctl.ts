@@ -225,8 +225,6 @@ export function formatEtcdctlAnswer(
   if (conclusion.unmet === 'compare') return formatFailedCompare(command)
   if (conclusion.unmet !== undefined) return UNMET[conclusion.unmet]
   if (conclusion.pairs !== undefined) return formatRead(command, conclusion.pairs, detail)
-  // A trace of 1.0 has only the output, which is quoted and not interpreted.
-  if (exit.conclusion === undefined && exit.result === undefined) return shortenAnswer(lines)
   if (detail === 'full') return shortenAnswer(listAnswerLines(command, conclusion, lines))
   const isShort = isQuoted && name !== 'txn' && name !== 'snapshot status' && lines.length === 1
   return isShort && exit.output.length <= MAX_VALUE_LENGTH ? (lines[0] ?? '') : ''

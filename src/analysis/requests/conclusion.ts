@@ -37,9 +37,8 @@ export function concludeRequest(outcome: RequestOutcome): Conclusion | null {
   return isSuccessStatus(status) ? toSuccess(result) : { ...toSuccess(result), unmet: 'key' }
 }
 
-/** A command that was killed has no conclusion of its own, and neither has one in a trace of 1.0. */
-export const concludeExit = ({ conclusion, code, result }: EtcdctlExited): Conclusion =>
-  conclusion ?? (code === 0 ? toSuccess(result ?? null) : UNKNOWN)
+/** A command that was killed has no conclusion of its own. */
+export const concludeExit = ({ conclusion }: EtcdctlExited): Conclusion => conclusion ?? UNKNOWN
 
 const toSuccess = (result: KeyResult | null): Success => ({
   kind: 'succeeded',

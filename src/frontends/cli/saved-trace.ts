@@ -1,7 +1,6 @@
-import { readFileSync } from 'node:fs'
-import { gunzipSync } from 'node:zlib'
 import { errorMessage, throwIssue } from '../../base/errors.ts'
 import type { EtcdVersion } from '../../base/version.ts'
+import { readLines } from '../../harness/files/read-file.ts'
 import { parseSavedRun, type SavedRun } from '../../harness/run/saved-run.ts'
 import { findEditedPart } from '../../world/trace/ndjson.ts'
 import { pathKind } from './path-kind.ts'
@@ -31,7 +30,7 @@ export function loadTraceFile(
       hint: 'Remove --seed, --etcd-version, --bug and --module, or pass the scenario instead.',
     })
   }
-  return parseSavedRun(readNdjsonFile(path), path)
+  return parseSavedRun(readLines(path), path)
 }
 
 /**
@@ -41,7 +40,7 @@ export function loadTraceFile(
  * @throws {SimError} TRACE_EDITED.
  */
 export function blameEditedTrace(path: string, thrown: unknown): void {
-  const part = isTraceFile(path) ? findEditedPart(readNdjsonFile(path)) : undefined
+  const part = isTraceFile(path) ? findEditedPart(readLines(path)) : undefined
   if (part === undefined) return
   throwIssue({
     code: 'TRACE_EDITED',
@@ -54,20 +53,4 @@ export function blameEditedTrace(path: string, thrown: unknown): void {
 export const isTraceFile = (path: string): boolean =>
   /\.ndjson(\.gz)?$/.test(path) && pathKind(path) === 'file'
 
-/**
- * Reads a trace or a resume file, which may be gzipped.
- * @throws {SimError} FILE_UNREADABLE.
- */
-export function readNdjsonFile(path: string): string {
-  try {
-    const bytes = readFileSync(path)
-    return (path.endsWith('.gz') ? gunzipSync(bytes) : bytes).toString('utf8')
-  } catch (thrown) {
-    return throwIssue({
-      code: 'FILE_UNREADABLE',
-      file: path,
-      message: `The file cannot be read: ${errorMessage(thrown)}.`,
-      hint: 'Check its permissions, or download or generate it again.',
-    })
-  }
-}
+export { readText as readNdjsonFile } from '../../harness/files/read-file.ts'

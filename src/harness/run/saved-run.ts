@@ -8,7 +8,7 @@ import { throwIssue } from '../../base/errors.ts'
 import { ETCD_VERSIONS } from '../../base/version.ts'
 import { BUG_NAMES } from '../../world/bugs/registry.ts'
 import type { WorldConfig } from '../../world/config.ts'
-import { hashEvents, type TraceFile } from '../../world/trace/ndjson.ts'
+import type { TraceFile } from '../../world/trace/ndjson.ts'
 import { readTrace } from '../../world/trace/ndjson-reader.ts'
 import { TraceStore } from '../../world/trace/trace-store.ts'
 import type { ExpectationResult } from '../engine/expectation-monitor.ts'
@@ -86,9 +86,7 @@ const savedScenarioSchema = z.object({
 })
 
 /** A run that was read from a trace file. */
-export interface SavedRun extends Run {
-  /** True if the events do not match the hash in the footer. */
-  readonly isEdited: boolean
+export interface SavedRun extends Run, TraceFile {
   /** The scenario with its assertions, seed and injected bugs. */
   readonly replay: SerializedScenario
   readonly applicationLog: readonly ApplicationLogRow[]
@@ -97,24 +95,22 @@ export interface SavedRun extends Run {
 /**
  * Rebuilds a run from a trace file without simulating it. The run has no `registry`, and its
  * expectations have only their text and outcome; `failures` has the details.
- * @param text The file's contents.
+ * @param content The file's text, or its lines.
  * @param file The file name, for error messages.
  * @throws {SimError} The `TRACE_*` codes of `readTrace`.
  */
-export function parseSavedRun(text: string, file: string): SavedRun {
-  const saved = readTrace(text, file)
+export function parseSavedRun(content: string | Iterable<string>, file: string): SavedRun {
+  const trace = new TraceStore()
+  const lines = typeof content === 'string' ? content.split(/\r?\n/) : content
+  const saved = readTrace(lines, file, (record) => trace.emit(record))
   const { header, footer } = saved
   const savedScenario = readSavedScenario(saved, file)
   const { extraBugs: bugs = [], replay } = savedScenario
   const scenario = restoreScenario(savedScenario, saved)
   const report = parseReport(footer.report, file)
   const { failures } = report
-  const trace = new TraceStore()
   const checker = new Checker(startChecks())
-  for (const recorded of saved.events) {
-    trace.emit(recorded)
-    checker.emit(recorded)
-  }
+  for (const recorded of trace) checker.emit(recorded)
   const checks = checker.results.flatMap(({ name, checked, unit }) =>
     footer.verdicts
       .filter((verdict) => verdict.name === name)
@@ -131,6 +127,7 @@ export function parseSavedRun(text: string, file: string): SavedRun {
     builtInBugs.length < bugs.length ||
     failures.some((one) => one.kind === 'property' && !isScenarioPropertyName(one.name))
   return {
+    ...saved,
     scenario,
     seed: header.seed,
     bugs,
@@ -154,7 +151,6 @@ export function parseSavedRun(text: string, file: string): SavedRun {
     evidence: null,
     totals: countChecks({ expectations: [], checks }),
     warnings: [],
-    isEdited: footer.eventsHash !== hashEvents(saved.events),
     reproCommand: `${formatReproCommand(scenario, header.seed, builtInBugs)}${needsModule ? ' --module YOUR_MODULE' : ''}`,
     replay: { yaml: replay.yaml, files: new Map(Object.entries(replay.files)) },
     applicationLog: (footer.applicationLog ?? []).flatMap(

@@ -1,5 +1,6 @@
 import type { ApplicationLogRow } from '../../analysis/render/walk/application-rows.ts'
-import { type JsonValue, serializeTraceLines, TRACE_SCHEMA } from '../../world/trace/ndjson.ts'
+import { TRACE_SCHEMA } from '../../world/trace/migrations.ts'
+import { type JsonValue, serializeTraceLines } from '../../world/trace/ndjson.ts'
 import { compile } from '../engine/compile.ts'
 import type { Run } from '../run/run.ts'
 import type { SavedRun } from '../run/saved-run.ts'
@@ -16,21 +17,17 @@ export interface TraceOptions {
 /**
  * Serializes a run's trace as JSON Lines, in the format of `etcdsim run --trace`: a header, one
  * line per event and a footer with the fingerprint. Yields lines without trailing newlines.
+ * A run that was read from a trace keeps its release, its scenario and its verdicts.
  */
 export function serializeTrace(run: Run, options: TraceOptions): Generator<string> {
+  if (isSaved(run)) return serializeTraceLines(run.header, run.trace, run.footer)
   const { scenario, seed, bugs, fingerprint, end } = run
-  // The `scenario` of a saved run lacks its assertions, so write the `replay` that was read from
-  // its trace file.
-  const { replay, applicationLog } = isSaved(run)
-    ? run
-    : {
-        replay: serializeScenario({
-          ...scenario,
-          seed,
-          bugs: [...new Set([...scenario.bugs, ...bugs])],
-        }),
-        applicationLog: options.applicationLog ?? [],
-      }
+  const { applicationLog = [] } = options
+  const replay = serializeScenario({
+    ...scenario,
+    seed,
+    bugs: [...new Set([...scenario.bugs, ...bugs])],
+  })
   const header = {
     kind: 'etcdsim-trace',
     schema: TRACE_SCHEMA,

@@ -4,81 +4,112 @@ import { findClosestName } from '../../base/text/suggest.ts'
 import { NEVER } from '../../base/time.ts'
 import type { TraceEvent, TraceRecord } from '../trace-record.ts'
 import { EVENT_KINDS, eventFieldsOf, type FieldType } from './event-schema.ts'
-import type { JsonValue, TraceFile, TraceFooter, TraceHeader } from './ndjson.ts'
-import { splitTraceLines, TRACE_SCHEMA } from './ndjson.ts'
+import { type Line, migrateFrom, OLDEST_SCHEMA, TRACE_SCHEMA } from './migrations.ts'
+import {
+  type JsonValue,
+  type TraceFile,
+  type TraceFooter,
+  TraceHash,
+  type TraceHeader,
+} from './ndjson.ts'
 
 /** Reading stops after this many issues. */
 const MAX_ISSUES = 100
 
-type Fields = ReadonlyMap<string, unknown>
-
-/** The events and issues collected so far. */
 interface ReaderState {
   readonly file: string
   readonly issues: Issue[]
-  readonly events: TraceRecord[]
+  readonly emit: (record: TraceRecord) => void
+  /** The number of events so far, including invalid ones. */
+  count: number
   lastT: number
 }
 
 /**
- * Parses and validates a trace file. Trailing empty lines and the order of JSON keys are ignored.
+ * Parses, migrates and validates a trace file, one line at a time. Trailing empty lines and the
+ * order of JSON keys are ignored.
  *
- * @param text The file content, with LF or CRLF newlines.
+ * @param rows The lines of the file, without their ends.
  * @param file The file name, for use in messages.
+ * @param emit Receives each event, up to the first issue.
  * @throws {SimError} `TRACE_*`, with the first 100 issues in line order.
  */
-export function readTrace(text: string, file: string): TraceFile {
-  const rows = splitTraceLines(text)
-  const state: ReaderState = { file, issues: [], events: [], lastT: 0 }
-  const first = parseRow(state, rows[0] ?? '', 1)
-  const header = first === undefined ? undefined : readHeader(state, first)
+export function readTrace(
+  rows: Iterable<string>,
+  file: string,
+  emit: (record: TraceRecord) => void,
+): TraceFile {
+  const state: ReaderState = { file, issues: [], emit, count: 0, lastT: 0 }
+  const hash = new TraceHash()
+  let migrate = migrateFrom(TRACE_SCHEMA)
+  let header: TraceHeader | undefined
   let footer: TraceFooter | undefined
-  for (const [index, row] of rows.entries()) {
-    if (index === 0 || state.issues.length >= MAX_ISSUES) continue
-    const fields = parseRow(state, row, index + 1)
+  let line = 0
+  for (const [row, isLast] of markLastRow(rows)) {
+    if (state.issues.length >= MAX_ISSUES) break
+    line += 1
+    const fields = parseRow(state, row, line)
     if (fields === undefined) continue
-    if (fields.get('kind') === 'end' && index === rows.length - 1) {
-      footer = readFooter(state, fields, index + 1)
-    } else readEvent(state, fields, index + 1)
+    if (line === 1) migrate = migrateFrom(readSchema(fields, file))
+    for (const migrated of migrate(fields)) {
+      if (line === 1) header = readHeader(state, migrated)
+      else if (isLast && fields.kind === 'end') footer = readFooter(state, migrated, line)
+      else readEvent(state, migrated, line)
+    }
+    if (line > 1 && !isLast) hash.add(row)
   }
-  if (footer === undefined && state.issues.length === 0) reportMissingFooter(state, rows.length)
+  if (footer === undefined && state.issues.length === 0) reportMissingFooter(state, line)
   if (header === undefined || footer === undefined || state.issues.length > 0) {
     throw new SimError(state.issues)
   }
-  return { header, events: state.events, footer }
+  return { header, footer, isEdited: footer.eventsHash !== hash.text }
 }
 
-function parseRow(state: ReaderState, row: string, line: number): Fields | undefined {
+/** Drops the empty rows at the end, unless there are more than could be reported. */
+function* markLastRow(rows: Iterable<string>): Generator<readonly [row: string, isLast: boolean]> {
+  let held: string[] = []
+  for (const row of rows) {
+    if (row !== '' || held.length > MAX_ISSUES) {
+      for (const earlier of held) yield [earlier, false]
+      held = []
+    }
+    held.push(row)
+  }
+  yield [held[0] ?? '', true]
+}
+
+function parseRow(state: ReaderState, row: string, line: number): Line | undefined {
   const value = tryParseJson(row)
-  if (isRecord(value)) return new Map(Object.entries(value))
+  if (isRecord(value)) return value
   report(state, line, {
     code: 'TRACE_NOT_JSON',
-    message: `This line is not a JSON object: ${quote(row)}.`,
+    message: `This line is not a JSON object: ${quote(row.slice(0, 60))}.`,
     hint: 'Use the unmodified output of "etcdsim inspect trace FILE --format ndjson": one object per line.',
   })
   return undefined
 }
 
 /**
- * Rejects a trace of another schema as a whole, since all its events may be invalid.
+ * Rejects a trace of an unknown schema as a whole, since all its events may be invalid.
  *
  * @throws {SimError} TRACE_OTHER_SCHEMA.
  */
-function validateTraceSchema(schema: number, file: string): void {
-  if (schema === TRACE_SCHEMA) return
-  throwIssue({
+function readSchema({ kind, schema, version }: Line, file: string): number {
+  if (kind !== 'etcdsim-trace' || !isCount(schema)) return TRACE_SCHEMA
+  if (schema >= OLDEST_SCHEMA && schema <= TRACE_SCHEMA) return schema
+  return throwIssue({
     code: 'TRACE_OTHER_SCHEMA',
     file,
     line: 1,
-    message: `The file has schema version ${schema}; this etcdsim reads version ${TRACE_SCHEMA}.`,
-    hint: 'Regenerate the trace with this version of etcdsim, or use the version that wrote it.',
+    message: `The file has schema version ${schema}; this etcdsim reads versions ${OLDEST_SCHEMA} to ${TRACE_SCHEMA}.`,
+    hint: `Open it with the release that wrote it, ${quote(version)}.`,
   })
 }
 
-function readHeader(state: ReaderState, fields: Fields): TraceHeader | undefined {
-  const { kind, schema, version, seed, scenario } = Object.fromEntries(fields)
+function readHeader(state: ReaderState, fields: Line): TraceHeader | undefined {
+  const { kind, schema, version, seed, scenario } = fields
   const isNamed = typeof version === 'string' && typeof seed === 'string' && isJson(scenario)
-  if (kind !== 'etcdsim-trace' || typeof schema !== 'number' || !isNamed) {
+  if (kind !== 'etcdsim-trace' || !isCount(schema) || !isNamed) {
     report(state, 1, {
       code: 'TRACE_NO_HEADER',
       message: 'The first line is not a trace header (kind, schema, version, seed, scenario).',
@@ -86,20 +117,11 @@ function readHeader(state: ReaderState, fields: Fields): TraceHeader | undefined
     })
     return undefined
   }
-  validateTraceSchema(schema, state.file)
-  return { kind, schema, version, seed, scenario }
+  return { kind, schema: TRACE_SCHEMA, version, seed, scenario }
 }
 
-function readFooter(state: ReaderState, fields: Fields, line: number): TraceFooter | undefined {
-  const {
-    events,
-    fingerprint,
-    eventsHash,
-    verdicts,
-    report: saved,
-    applicationLog,
-    end,
-  } = Object.fromEntries(fields)
+function readFooter(state: ReaderState, fields: Line, line: number): TraceFooter | undefined {
+  const { events, fingerprint, eventsHash, verdicts, report: saved, applicationLog, end } = fields
   const hasHashes = typeof fingerprint === 'string' && typeof eventsHash === 'string'
   if (!hasHashes || !isVerdicts(verdicts) || !isEnd(end)) {
     report(state, line, {
@@ -110,10 +132,10 @@ function readFooter(state: ReaderState, fields: Fields, line: number): TraceFoot
     })
     return undefined
   }
-  if (events !== state.events.length && state.issues.length === 0) {
+  if (events !== state.count && state.issues.length === 0) {
     report(state, line, {
       code: 'TRACE_LOST_EVENTS',
-      message: `The footer counts ${quote(events)} events, but the file has ${state.events.length}.`,
+      message: `The footer counts ${quote(events)} events, but the file has ${state.count}.`,
       hint: 'Lines are missing before the footer. Regenerate the trace.',
     })
   }
@@ -123,7 +145,7 @@ function readFooter(state: ReaderState, fields: Fields, line: number): TraceFoot
   }
   return {
     kind: 'end',
-    events: state.events.length,
+    events: state.count,
     fingerprint,
     eventsHash,
     ...optional,
@@ -132,31 +154,21 @@ function readFooter(state: ReaderState, fields: Fields, line: number): TraceFoot
   }
 }
 
-function readEvent(state: ReaderState, fields: Fields, line: number): void {
-  const { seq, t, machine, kind, cause, ...payload } = Object.fromEntries(fields)
+function readEvent(state: ReaderState, fields: Line, line: number): void {
+  const { seq, t, machine, kind, cause, ...payload } = fields
   const before = state.issues.length
   const types = typeof kind === 'string' ? eventFieldsOf(kind) : undefined
   if (types === undefined) reportUnknownKind(state, line, kind)
   else validatePayload(state, line, types, payload)
   const envelope = readEnvelope(state, line, { seq, t, machine, cause })
-  if (envelope === undefined || state.issues.length > before) {
-    // Keep the numbering intact, so that one bad line causes only one issue.
-    state.events.push(PLACEHOLDER)
-    return
-  }
+  // An invalid event counts too, so that one bad line causes only one issue.
+  state.count += 1
+  if (envelope === undefined || state.issues.length > before) return
   state.lastT = envelope.t
   // The kind and fields were validated against the schema, which the compiler checks against
   // TraceEvent.
   const event = { kind, ...restoreNever(payload) } as TraceEvent
-  state.events.push({ ...envelope, event })
-}
-
-const PLACEHOLDER: TraceRecord = {
-  seq: 0,
-  t: 0,
-  machine: null,
-  cause: 0,
-  event: { kind: 'machine.paused' },
+  if (state.issues.length === 0) state.emit({ ...envelope, event })
 }
 
 function readEnvelope(
@@ -165,7 +177,7 @@ function readEnvelope(
   envelope: Readonly<Record<'seq' | 't' | 'machine' | 'cause', unknown>>,
 ): Omit<TraceRecord, 'event'> | undefined {
   const { seq, t, machine, cause } = envelope
-  const next = state.events.length + 1
+  const next = state.count + 1
   const isInOrder = isCount(t) && t >= state.lastT
   const isNamed = machine === null || typeof machine === 'string'
   const isCaused = isCount(cause) && cause < next

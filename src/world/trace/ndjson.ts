@@ -2,9 +2,6 @@ import { hashCombine, hashText } from '../../base/hash.ts'
 import { tryParseJson } from '../../base/json.ts'
 import type { TraceRecord } from '../trace-record.ts'
 
-/** Version of the trace file format. Increment it when an old reader would misread a new file. */
-export const TRACE_SCHEMA = 5
-
 /** Any JSON value. */
 export type JsonValue =
   | string
@@ -50,11 +47,12 @@ export interface TraceFooter {
   readonly end: { readonly kind: string; readonly at: number }
 }
 
-/** A parsed trace file. */
+/** A trace file without its events, in the current schema. */
 export interface TraceFile {
   readonly header: TraceHeader
-  readonly events: readonly TraceRecord[]
   readonly footer: TraceFooter
+  /** True if the events in the file do not match the hash in the footer. */
+  readonly isEdited: boolean
 }
 
 /** Yields the lines of a trace file, without newlines. The order of JSON keys is fixed. */
@@ -89,15 +87,20 @@ export function* serializeTraceLines(
 }
 
 /** Returns the part of a trace file that is not as `serializeTraceLines` wrote it, if there is one. */
-export function findEditedPart(text: string): 'header or footer' | 'events' | undefined {
-  const [first = '', ...events] = splitTraceLines(text)
-  const { checksum, ...last } = Object(tryParseJson(events.pop() ?? ''))
-  if (checksum !== hashLines([first, JSON.stringify(last)])) return 'header or footer'
-  return last.eventsHash === hashLines(events) ? undefined : 'events'
+export function findEditedPart(lines: Iterable<string>): 'header or footer' | 'events' | undefined {
+  const hash = new TraceHash()
+  let first: string | undefined
+  let latest: string | undefined
+  for (const line of lines) {
+    if (line === '') continue
+    if (latest !== undefined) hash.add(latest)
+    if (first === undefined) first = line
+    else latest = line
+  }
+  const { checksum, ...last } = Object(tryParseJson(latest ?? ''))
+  if (checksum !== hashLines([first ?? '', JSON.stringify(last)])) return 'header or footer'
+  return last.eventsHash === hash.text ? undefined : 'events'
 }
-
-export const splitTraceLines = (text: string): readonly string[] =>
-  text.replace(/[\r\n]+$/, '').split(/\r?\n/)
 
 function hashLines(lines: readonly string[]): string {
   const hash = new TraceHash()
@@ -131,7 +134,7 @@ function replaceInfinity(_name: string, value: unknown): unknown {
  * A hash of the serialized events of a trace. Unlike the fingerprint, it is not affected by
  * packets, timers and PRNG draws that leave no record in the trace.
  */
-class TraceHash {
+export class TraceHash {
   private left = 0x243f6a88
   private right = 0x85a308d3
 

@@ -5,8 +5,9 @@
 // - `PacketLog` (packets.ts) retains packets, which are too frequent to be events.
 // - `RunEvents` (emitter.ts) calls subscribers.
 //
-// ndjson.ts and ndjson-reader.ts write and read trace files, event-schema.ts lists the fields of
-// each event kind, and pattern.ts matches events against patterns.
+// ndjson.ts and ndjson-reader.ts write and read trace files, migrations.ts converts those of earlier
+// releases, event-schema.ts lists the fields of each event kind, and pattern.ts matches events
+// against patterns.
 
 import { assert } from '../../base/assert.ts'
 import { throwIssue } from '../../base/errors.ts'

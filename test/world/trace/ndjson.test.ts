@@ -1,10 +1,10 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
+import { TRACE_SCHEMA } from '../../../src/world/trace/migrations.ts'
 import {
   hashEvents,
   serializeTraceLines,
-  TRACE_SCHEMA,
   type TraceHeader,
 } from '../../../src/world/trace/ndjson.ts'
 import { readTrace } from '../../../src/world/trace/ndjson-reader.ts'
@@ -31,7 +31,7 @@ const textOf = (events: Iterable<TraceRecord>): string =>
 
 function issuesOf(text: string): readonly string[] {
   try {
-    readTrace(text, 'run.ndjson')
+    readTrace(text.split('\n'), 'run.ndjson', () => undefined)
   } catch (thrown) {
     if (thrown instanceof SimError) {
       return thrown.issues.map(({ line, code }) => `${line} ${code}`)
@@ -44,11 +44,15 @@ function issuesOf(text: string): readonly string[] {
 longTest('round-trips any trace through NDJSON', () => {
   fc.assert(
     fc.property(anyRun, (events) => {
-      const file = readTrace(`${textOf(events)}\n`, 'run.ndjson')
+      const read: TraceRecord[] = []
+      const file = readTrace(`${textOf(events)}\n`.split('\n'), 'run.ndjson', (one) =>
+        read.push(one),
+      )
 
+      expect(read).toEqual(events)
       expect(file).toEqual({
         header: HEADER,
-        events,
+        isEdited: false,
         footer: { kind: 'end', events: events.length, eventsHash: hashEvents(events), ...FOOTER },
       })
     }),
@@ -63,7 +67,7 @@ const RUN = runOf(
 
 test('writes one event per line, with the common fields first', () => {
   expect([...serializeTraceLines(HEADER, RUN, FOOTER)]).toEqual([
-    '{"kind":"etcdsim-trace","schema":5,"version":"0.1.0","seed":"1","scenario":{"title":"A scenario","steps":[1,null,true]}}',
+    '{"kind":"etcdsim-trace","schema":6,"version":"0.1.0","seed":"1","scenario":{"title":"A scenario","steps":[1,null,true]}}',
     '{"seq":1,"t":1,"machine":"m1","kind":"machine.powered-on","cause":0,"boot":1,"machineId":"a"}',
     '{"seq":2,"t":2,"machine":"m1","kind":"unit.started","cause":1,"unit":"etcd.service","process":4}',
     '{"seq":3,"t":2,"machine":null,"kind":"action.applied","cause":2,"action":{"kind":"heal"}}',
@@ -96,9 +100,10 @@ test('rejects files that are truncated, lack events, have another schema or are 
   expect(issuesOf(rows.filter((_, index) => index !== 3).join('\n'))).toEqual([
     '4 TRACE_LOST_EVENTS',
   ])
-  expect(issuesOf(textOf(RUN).replace('"schema":5', '"schema":1'))).toEqual([
-    '1 TRACE_OTHER_SCHEMA',
-  ])
+  for (const schema of [3, TRACE_SCHEMA + 1])
+    expect(issuesOf(textOf(RUN).replace(/"schema":\d+/, `"schema":${schema}`))).toEqual([
+      '1 TRACE_OTHER_SCHEMA',
+    ])
   expect(issuesOf('')).toEqual(['1 TRACE_NOT_JSON'])
   expect(issuesOf('[1]\n"x"\n')).toEqual(['1 TRACE_NOT_JSON', '2 TRACE_NOT_JSON'])
   expect(issuesOf('{}\n')).toEqual(['1 TRACE_NO_HEADER'])
