@@ -34,6 +34,7 @@ import {
 import { findErrorCodes } from './error-codes.ts'
 import { listHookSections } from './hooks.ts'
 import { invariantTable } from './invariant-table.ts'
+import { limitTable } from './limits.ts'
 import { code, codeBlock, createSectionTables, escapeText, type Row, table } from './markdown.ts'
 import {
   describeField,
@@ -366,7 +367,10 @@ function cliPage(): string {
         ['0', 'Success'],
         ['1', 'A run failed or was interrupted'],
         ['2', 'Invalid input; see [Error codes](errors.md)'],
-        ['3', 'An internal error in etcdsim'],
+        [
+          '3',
+          'An internal error in etcdsim, or a run that has [exhausted the heap](limits.md#memory)',
+        ],
       ],
     ),
     'After SIGINT (Ctrl-C), SIGTERM or SIGHUP, `run`, `fuzz` and `exec` abandon their unfinished runs and report the others within two seconds. Shrinking saves its smallest scenario so far. `serve` first [finishes its scenario](serve.md), and the other commands end at once. A second signal ends any command. `run`, `fuzz` and `exec` also end about six seconds after the first, if a regular expression or a module keeps them busy.',
@@ -429,6 +433,18 @@ function flagsPage(): string {
   )
 }
 
+const limitsPage = (): string =>
+  page(
+    'Limits',
+    'Input beyond a limit is refused with exit code 2, and a run that reaches a limit stops there. The simulated etcd also has the limits of the real one.',
+    limitTable(SCHEMA),
+    '## Memory',
+    "A run keeps its trace and the data of its members in Node's heap. If it exhausts the heap, `run` and `fuzz` report that run as crashed, finish the others and exit with 3. Other commands end with Node's own error. To enlarge the heap, set `NODE_OPTIONS=--max-old-space-size=8192`, in MiB.",
+    '`walk` and `inspect` read a trace one line at a time, so the heap in which `run` has written it is enough.',
+    '## Encodings',
+    'Files are UTF-8, with LF or CRLF. A file in UTF-16, which `>` writes in Windows PowerShell, is refused. A byte order mark is ignored, except in a cloud-config or an Ignition config, which a real machine rejects for it.',
+  )
+
 /** The generator of each file in docs/reference. Each throws if a name lacks its documentation. */
 export const REFERENCE_PAGES: Readonly<Record<string, () => string>> = {
   'scenario.md': scenarioPage,
@@ -441,4 +457,5 @@ export const REFERENCE_PAGES: Readonly<Record<string, () => string>> = {
   'errors.md': errorsPage,
   'cli.md': cliPage,
   'flags.md': flagsPage,
+  'limits.md': limitsPage,
 }

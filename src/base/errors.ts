@@ -89,3 +89,13 @@ export function unlessInvalid<T>(call: () => T): T | undefined {
 /** Returns the message of a thrown error, or any other thrown value as text. */
 export const errorMessage = (thrown: unknown): string =>
   thrown instanceof Error ? thrown.message : String(thrown)
+
+/** Names a file in those issues of a call that come from code which sees only the file's content. */
+export function inFile<T>(file: string, call: () => T): T {
+  try {
+    return call()
+  } catch (thrown) {
+    if (!(thrown instanceof SimError)) throw thrown
+    throw new SimError(thrown.issues.map((issue) => ({ ...issue, file: issue.file ?? file })))
+  }
+}

@@ -4,12 +4,15 @@
 /** Thrown out of a simulation that has no result because the command was interrupted. */
 export class InterruptedError extends Error {}
 
-let isInterrupted = (): boolean => false
+const conditions = new Set<() => boolean>()
 
-export function interruptWhen(condition: () => boolean): void {
-  isInterrupted = condition
+/** @returns A function that removes the condition. */
+export function interruptWhen(condition: () => boolean): () => void {
+  conditions.add(condition)
+  return () => conditions.delete(condition)
 }
 
 export function throwIfInterrupted(): void {
-  if (isInterrupted()) throw new InterruptedError('Interrupted.')
+  for (const isInterrupted of conditions)
+    if (isInterrupted()) throw new InterruptedError('Interrupted.')
 }

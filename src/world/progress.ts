@@ -6,13 +6,13 @@ import { ms, seconds } from '../base/time.ts'
 import type { Core } from './core.ts'
 
 /** Progress is measured over windows of this many executed events. */
-const WINDOW_EVENTS = 50_000
+export const WINDOW_EVENTS = 50_000
 
 /**
  * Time counts as stalled if a window covers less than this. It is not 0, because a step that reacts
  * to an event takes a microsecond. At this pace, a virtual second would take minutes to simulate.
  */
-const MIN_WINDOW_US = ms(10)
+export const MIN_WINDOW_US = ms(10)
 
 /** Idle members need much more time for a window, and busy ones record many more of its events. */
 const SPINNING = { us: seconds(5), records: WINDOW_EVENTS / 20 }
@@ -48,7 +48,7 @@ export class Progress {
     throwIssue({
       code: 'SIMULATION_BAD_TIME',
       message: `Virtual time is stuck at ${formatDuration(now)}, because something repeats without a delay.`,
-      hint: 'Raise the delays that are near 0 to 1ms or more: the times under "network", the "pause" of a workload, or RestartSec= of a unit.',
+      hint: 'Raise the delays that are near 0 to 1ms or more: the times under "network", the "pause" of a workload, the "every" of a repeated request, or RestartSec= of a unit.',
     })
   }
 }

@@ -57,7 +57,7 @@ export interface LinearizabilityLimits {
   readonly maxSteps?: number
 }
 
-const MAX_STEPS = 1_000_000
+export const MAX_STEPS = 1_000_000
 
 /** How long a key may outlive its TTL. The leader expires keys every 500 ms. */
 const EXPIRY_DEADLINE_US = ms(1500)

@@ -1,4 +1,6 @@
-import { gunzipSync, strFromU8 } from 'fflate'
+import { Gunzip, strFromU8 } from 'fflate'
+import { throwIssue } from '../errors.ts'
+import { formatMebibytes, MAX_DECOMPRESSED_BYTES } from '../limits.ts'
 
 export type GunzipResult =
   | { readonly kind: 'decompressed'; readonly bytes: Uint8Array }
@@ -8,6 +10,8 @@ export type GunzipResult =
 const HEADER_LENGTH = 10
 const TRAILER_LENGTH = 8
 const DEFLATE = 8
+/** Compressed bytes per check of the limit. They expand at most a thousandfold. */
+const STRIDE = 4096
 
 /**
  * Returns true if the data starts with the gzip magic number, even after being decoded as UTF-8.
@@ -20,6 +24,7 @@ export function isGzip(text: string): boolean {
  * Decompresses gzip data, given as one character per byte.
  *
  * Source: Go, compress/gzip/gunzip.go, readHeader and Read, for the error messages.
+ * @throws {SimError} GZIP_TOO_LARGE.
  */
 export function gunzip(compressed: string): GunzipResult {
   const bytes = Uint8Array.from(compressed, (char) => char.charCodeAt(0) & 0xff)
@@ -29,13 +34,38 @@ export function gunzip(compressed: string): GunzipResult {
   if (!isGzip(compressed) || bytes[2] !== DEFLATE) {
     return { kind: 'corrupt', problem: 'gzip: invalid header' }
   }
+  const output = inflate(bytes)
+  return output?.length === readTrailerLength(bytes)
+    ? { kind: 'decompressed', bytes: output }
+    : { kind: 'corrupt', problem: 'unexpected EOF' }
+}
+
+/** Returns undefined for corrupt data. The length in the trailer cannot be trusted to bound the output. */
+function inflate(bytes: Uint8Array): Uint8Array | undefined {
+  const chunks: Uint8Array[] = []
+  let size = 0
+  const stream = new Gunzip((chunk) => {
+    chunks.push(chunk)
+    size += chunk.length
+  })
   try {
-    const output = gunzipSync(bytes)
-    if (readTrailerLength(bytes) === output.length) return { kind: 'decompressed', bytes: output }
-    return { kind: 'corrupt', problem: 'unexpected EOF' }
+    for (let at = 0; at < bytes.length && size <= MAX_DECOMPRESSED_BYTES; at += STRIDE)
+      stream.push(bytes.subarray(at, at + STRIDE), at + STRIDE >= bytes.length)
   } catch {
-    return { kind: 'corrupt', problem: 'unexpected EOF' }
+    return undefined
   }
+  if (size > MAX_DECOMPRESSED_BYTES)
+    throwIssue({
+      code: 'GZIP_TOO_LARGE',
+      message: `Gzip data in the user-data expands to more than the limit of ${formatMebibytes(MAX_DECOMPRESSED_BYTES)}.`,
+      hint: 'Leave large files out of the user-data that you simulate.',
+    })
+  const output = new Uint8Array(size)
+  for (const chunk of chunks.toReversed()) {
+    size -= chunk.length
+    output.set(chunk, size)
+  }
+  return output
 }
 
 /** Converts bytes to a string with one character per byte. */

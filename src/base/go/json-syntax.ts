@@ -4,7 +4,7 @@ import { goQuote } from './quote.ts'
 const UNEXPECTED_END = 'unexpected end of JSON input'
 
 /** Source: Go 1.19, encoding/json/scanner.go, maxNestingDepth. */
-const MAX_DEPTH = 10_000
+export const MAX_DEPTH = 10_000
 
 /** The offset at which scanning continues, or an error message. */
 type ScanResult = number | string

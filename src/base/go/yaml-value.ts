@@ -12,7 +12,7 @@ export type YamlDecodeResult =
   | { readonly kind: 'value'; readonly value: YamlValue }
   | { readonly kind: 'failed'; readonly problem: string }
 
-const MAX_NODES = 100_000
+export const MAX_NODES = 100_000
 
 /** Follows aliases to their target node. Returns undefined for an unknown anchor. */
 export function followAlias(document: GoYamlDocument, node: GoYamlNode): GoYamlNode | undefined {

@@ -101,13 +101,31 @@ export function formatCodeFrame(source: SourceText, options: CodeFrameOptions): 
   return rows.join('\n')
 }
 
-/** Creates an issue at a location, filling in its file, line, column and code frame. */
+/**
+ * Creates an issue at a location, filling in its file, line, column and code frame. If the line has a
+ * character that only looks like a space, an error is a symptom, and names that character instead.
+ */
 export function issueAt(source: SourceText, location: SourceLocation, text: IssueText): Issue {
   const { note, ...issue } = text
   const { line, column } = location
   const excerpt = formatCodeFrame(source, { line, column, ...(note === undefined ? {} : { note }) })
-  return { severity: 'error', ...issue, file: source.file, line, column, excerpt }
+  const cause = issue.severity !== 'warning' && describeFalseSpace(lineText(source, line))
+  return { severity: 'error', ...issue, ...cause, file: source.file, line, column, excerpt }
 }
+
+/** Matches in the indentation, or after the punctuation of YAML or JSON. Comments and strings are skipped. */
+const FALSE_SPACE =
+  /#.*|"[^"]*"?|'[^']*'?|(?:^[ -]*|[:,[{] *)([\u00a0\u2000-\u200b\u202f\u205f\u3000])/g
+
+const describeFalseSpace = memoizeLast((line: string) => {
+  const space = [...line.matchAll(FALSE_SPACE)].find((match) => match[1])?.[1]
+  if (space === undefined) return undefined
+  const name = space === '\u00a0' ? 'a no-break space' : 'a Unicode space'
+  return {
+    message: `This line has ${name} (${escapeText(space).text}), which does not count as a space.`,
+    hint: 'Replace it with an ordinary space. Text that is copied from a web page often has such characters.',
+  }
+})
 
 /** Quotes and escapes user input for a message, truncating it to 60 characters. */
 export function quoteShort(text: string): string {

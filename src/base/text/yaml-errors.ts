@@ -1,6 +1,7 @@
 import type { YAMLError } from 'yaml'
 import type { Issue } from '../errors.ts'
 import { compareStrings } from '../sorted.ts'
+import { isUtf16, UTF16_ISSUE } from './encoding.ts'
 import {
   type IssueText,
   issueAt,
@@ -42,6 +43,7 @@ export function validateText(source: SourceText, maxLength: number): Issue | und
       hint: 'Check that this is the file you meant, and split it if it is.',
     }
   }
+  if (isUtf16(text)) return { severity: 'error', ...UTF16_ISSUE, file, line: 1, column: 1 }
   const binary = findBinaryCharacter(text)
   if (binary !== -1) {
     return issueAtOffset(source, binary, {

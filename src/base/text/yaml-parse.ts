@@ -17,10 +17,10 @@ import type { YamlEntry, YamlNode, YamlResult, YamlSpan } from './yaml-node.ts'
 /**
  * Limits alias expansion. Without aliases, only a maximum-size file full of brackets can reach it.
  */
-const MAX_NODES = 400_000
-const MAX_DEPTH = 100
-const MAX_BRACKETS = 500
-const MAX_DASHES = 2000
+export const MAX_NODES = 400_000
+export const MAX_DEPTH = 100
+export const MAX_BRACKETS = 500
+export const MAX_DASHES = 2000
 
 interface ParseState {
   readonly source: SourceText

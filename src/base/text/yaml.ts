@@ -1,3 +1,4 @@
+import { memoize } from '../memoize.ts'
 import type { SourceText } from './source.ts'
 import { MAX_TEXT_LENGTH } from './text-length.ts'
 import type { YamlEntry, YamlNode, YamlResult, YamlSpan } from './yaml-node.ts'
@@ -30,8 +31,13 @@ export function parseYaml(source: SourceText): YamlResult {
 
 /** Returns undefined if the node is not a map or lacks the key. */
 export function findYamlEntry(node: YamlNode, key: string): YamlEntry | undefined {
-  return node.kind === 'map' ? node.entries.find((entry) => entry.key === key) : undefined
+  return node.kind === 'map' ? indexEntries(node.entries).get(key) : undefined
 }
+
+/** Each of thousands of keys in a map may have an issue to locate. The first of equal keys counts. */
+const indexEntries = memoize(
+  (entries: readonly YamlEntry[]) => new Map(entries.toReversed().map((one) => [one.key, one])),
+)
 
 /**
  * Converts a tree to plain JavaScript values for schema validation.

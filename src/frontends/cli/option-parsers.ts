@@ -55,7 +55,7 @@ export function parsePositiveTime(text: string): SimTime {
   throw new InvalidArgumentError('Expected a time greater than zero, such as 30s.')
 }
 
-const MAX_JOBS = 256
+export const MAX_JOBS = 256
 
 /** Parses the number of worker processes. */
 export function parseJobs(text: string): number {
@@ -158,7 +158,11 @@ export function parseShard(text: string): Shard {
   throw new InvalidArgumentError('Expected INDEX/TOTAL, such as 1/4 for the first of four shards.')
 }
 
+export const MAX_COUNT = 999_999_999
+
 export function parsePositiveInteger(text: string): number {
-  if (/^[1-9]\d{0,8}$/.test(text)) return Number(text)
-  throw new InvalidArgumentError('Expected a positive integer, such as 5.')
+  if (!/^[1-9]\d*$/.test(text))
+    throw new InvalidArgumentError('Expected a positive integer, such as 5.')
+  if (Number(text) <= MAX_COUNT) return Number(text)
+  throw new InvalidArgumentError(`The number is too large. The limit is ${MAX_COUNT}.`)
 }

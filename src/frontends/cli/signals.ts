@@ -9,6 +9,7 @@
 import { once } from 'node:events'
 import { type MessagePort, Worker } from 'node:worker_threads'
 import { interruptWhen } from '../../base/interruption.ts'
+import { describeFullHeap } from './heap.ts'
 import type { ProcessIo } from './terminal.ts'
 
 export const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
@@ -61,7 +62,8 @@ export async function runInThread(entry: URL, io: ProcessFacts): Promise<number>
     facts: { name, isTerminal, isErrTerminal, columns },
     signalledAt: new BigInt64Array(new SharedArrayBuffer(8)),
   }
-  const thread = new Worker(entry, { argv: process.argv.slice(2), workerData })
+  const argv = process.argv.slice(2)
+  const thread = new Worker(entry, { argv, workerData })
   let hasExited = false
   const abandon = (): void => {
     // The process may still be writing to a slow reader.
@@ -84,7 +86,11 @@ export async function runInThread(entry: URL, io: ProcessFacts): Promise<number>
       void waitForSignal(message.others).then(() => interrupt(message.graceMs))
     else process[message.kind].write(message.text)
   })
-  const [code] = await once(thread, 'exit')
+  const [code] = await once(thread, 'exit').catch((thrown) => {
+    if (thrown?.code !== 'ERR_WORKER_OUT_OF_MEMORY') throw thrown
+    process.stderr.write(`\`${[name, ...argv].join(' ')}\` ${describeFullHeap()}.\n`)
+    return [3]
+  })
   hasExited = true
   return code
 }

@@ -3,7 +3,7 @@ import { escapeOutput } from '../../base/text/escape.ts'
 import { inWorkingDirectory } from '../../harness/files/launch.ts'
 import { FileGuard } from './write-file.ts'
 
-/** 0: success. 1: a run failed or was interrupted. 2: invalid input. 3: internal error. */
+/** 0: success. 1: a run failed or was interrupted. 2: invalid input. 3: internal error or out of memory. */
 export type ExitCode = 0 | 1 | 2 | 3
 
 /** The I/O and environment of the process. Tests substitute a fake. */

@@ -3,11 +3,13 @@
 // A command defines a `TaskKind` and submits tasks to a `TaskPool`. With one job, the tasks run in
 // this process. Otherwise they run in child processes (worker.ts), which live until the pool is
 // closed, because a new process needs many runs before V8 has optimized the simulator.
+// A process cannot survive the end of its heap, so a task that needs much of it always gets a worker.
 
 import type { ChildProcess } from 'node:child_process'
 import { setImmediate } from 'node:timers/promises'
 import { type Issue, SimError } from '../../base/errors.ts'
-import { InterruptedError } from '../../base/interruption.ts'
+import { InterruptedError, interruptWhen } from '../../base/interruption.ts'
+import { describeFullHeap, watchHeap } from './heap.ts'
 import type { Terminal } from './terminal.ts'
 
 /** Work that can be sent to a worker process. All three type parameters must be plain JSON data. */
@@ -27,6 +29,8 @@ export interface TaskPool<Task, Result> {
   run(task: Task): Promise<Result>
   /** Abandons the unfinished tasks and kills the workers. Resolves when they have exited. */
   close(): Promise<void>
+  /** True if a task was lost because its worker ran out of memory. */
+  hasExhaustedHeap(): boolean
 }
 
 /**
@@ -34,6 +38,9 @@ export interface TaskPool<Task, Result> {
  * process was killed by SIGKILL".
  */
 export class TaskLostError extends Error {}
+
+/** Thrown for a task whose worker has run out of memory. */
+class HeapExhaustedError extends TaskLostError {}
 
 /** A message to a worker: first its settings, then one task at a time. */
 export type ParentMessage =
@@ -62,18 +69,23 @@ export function openTaskPool<Settings, Task, Result>(
   { forkWorker, err, status }: Pick<Terminal, 'forkWorker' | 'err' | 'status'>,
 ): TaskPool<Task, Result> {
   const handler = createHandler(settings)
-  if (jobs === 1 || forkWorker === undefined) return createQueue([createLocalExecutor(handler)])
+  if (forkWorker === undefined)
+    return createQueue([{ run: async (task) => handler(task), close: async () => undefined }])
   const startWorker = (): ChildProcess => {
     const child = forkWorker()
-    child.stderr?.setEncoding('utf8').on('data', err)
     send(child, { kind: 'start', settings, parentPid: process.pid })
     return child
   }
-  return createQueue(Array.from({ length: jobs }, () => createWorkerExecutor(startWorker, status)))
+  const createWorker = () => createWorkerExecutor<Task, Result>(startWorker, { err, status })
+  return createQueue(
+    jobs === 1
+      ? [createLocalExecutor(handler, createWorker())]
+      : Array.from({ length: jobs }, createWorker),
+  )
 }
 
 /** A pool that can run only one task at a time. */
-type Executor<Task, Result> = TaskPool<Task, Result>
+type Executor<Task, Result> = Pick<TaskPool<Task, Result>, 'run' | 'close'>
 
 /** Gives each task to the next executor that is idle. */
 function createQueue<Task, Result>(
@@ -82,7 +94,9 @@ function createQueue<Task, Result>(
   const idle = [...executors]
   const waiting: ((executor: Executor<Task, Result>) => void)[] = []
   let isClosed = false
+  let hasExhaustedHeap = false
   return {
+    hasExhaustedHeap: () => hasExhaustedHeap,
     async run(task) {
       const executor =
         idle.pop() ?? (await new Promise<(typeof idle)[number]>((resolve) => waiting.push(resolve)))
@@ -92,6 +106,7 @@ function createQueue<Task, Result>(
         if (isClosed) throw new TaskLostError('the worker pool was closed')
         return await executor.run(task)
       } catch (thrown) {
+        hasExhaustedHeap ||= thrown instanceof HeapExhaustedError
         throw thrown instanceof InterruptedError ? new TaskLostError('it was interrupted') : thrown
       } finally {
         const next = waiting.shift()
@@ -106,14 +121,35 @@ function createQueue<Task, Result>(
   }
 }
 
+/**
+ * Creates an executor that runs its tasks in this process, until one crowds the heap. That task
+ * starts again in `worker`, which also gets the later ones.
+ */
 function createLocalExecutor<Task, Result>(
   handler: TaskHandler<Task, Result>,
+  worker: Executor<Task, Result>,
 ): Executor<Task, Result> {
+  const isHeapCrowded = watchHeap()
+  let hasMoved = false
   return {
-    run: async (task) => handler(task),
-    close: async () => undefined,
+    async run(task) {
+      if (hasMoved) return worker.run(task)
+      const unwatch = interruptWhen(() => (hasMoved = isHeapCrowded()))
+      try {
+        return await handler(task)
+      } catch (thrown) {
+        if (!(hasMoved && thrown instanceof InterruptedError)) throw thrown
+      } finally {
+        unwatch()
+      }
+      return worker.run(task)
+    },
+    close: worker.close,
   }
 }
+
+/** How V8 begins the dump with which it aborts. The exit status is that of any other abort. */
+const V8_OUT_OF_MEMORY = /<--- Last few GCs --->|JavaScript heap out of memory/
 
 /**
  * Creates an executor that runs its tasks in one worker process. The worker starts with the first
@@ -121,19 +157,28 @@ function createLocalExecutor<Task, Result>(
  */
 function createWorkerExecutor<Task, Result>(
   startWorker: () => ChildProcess,
-  status: Terminal['status'],
+  { err, status }: Pick<Terminal, 'err' | 'status'>,
 ): Executor<Task, Result> {
   let worker: { readonly child: ChildProcess; readonly exited: Promise<void> } | undefined
   let onMessage: (message: WorkerMessage<Result>) => void
-  let onExit: (reason: string) => void
+  let onExit: (error: TaskLostError) => void
 
   const start = () => {
     const child = startWorker()
     // The cast is safe because the worker is this same program.
     child.on('message', (message) => onMessage(message as WorkerMessage<Result>))
+    let isOutOfMemory = false
+    child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+      isOutOfMemory ||= V8_OUT_OF_MEMORY.test(text)
+      if (!isOutOfMemory) err(text)
+    })
     const exited = waitForExit(child).then((reason) => {
       worker = undefined
-      onExit(reason)
+      onExit(
+        isOutOfMemory
+          ? new HeapExhaustedError(`it ${describeFullHeap()}`)
+          : new TaskLostError(`the worker process ${reason}`),
+      )
     })
     return { child, exited }
   }
@@ -146,7 +191,7 @@ function createWorkerExecutor<Task, Result>(
           else if (message.kind === 'progress') status(message.text)
           else reject(new SimError(message.issues))
         }
-        onExit = (reason) => reject(new TaskLostError(`the worker process ${reason}`))
+        onExit = reject
         worker ??= start()
         send(worker.child, { kind: 'task', task })
       }),

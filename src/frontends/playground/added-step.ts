@@ -4,6 +4,7 @@
 
 import { throwIssue } from '../../base/errors.ts'
 import { isSameJson, tryParseJson } from '../../base/json.ts'
+import { MAX_LINK_STEPS } from '../../base/limits.ts'
 import { formatDuration, parseDuration } from '../../base/text/duration.ts'
 import { days, type SimTime } from '../../base/time.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
@@ -119,11 +120,17 @@ function formatValue(value: unknown): string {
 /**
  * Parses the steps of a link and sorts them by time. Checks only that each has a time.
  *
- * @throws {SimError} LINK_DAMAGED.
+ * @throws {SimError} LINK_DAMAGED, LINK_TOO_LARGE.
  */
 export function parseLinkSteps(json: string): readonly AddedStep[] {
   const steps = tryParseJson(json)
   if (!Array.isArray(steps)) return throwDamagedLink('its steps are not a complete JSON list')
+  if (steps.length > MAX_LINK_STEPS)
+    throwIssue({
+      code: 'LINK_TOO_LARGE',
+      message: `The link has ${steps.length} steps; the limit is ${MAX_LINK_STEPS}.`,
+      hint: 'Save the run as a scenario, and open that file.',
+    })
   const untimed = steps.findIndex(
     (step) => typeof step?.at !== 'string' || parseDuration(step.at) === undefined,
   )

@@ -1,6 +1,8 @@
 import { signal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
-import type { Issue } from '../../base/errors.ts'
+import { type Issue, SimError, throwIssue } from '../../base/errors.ts'
+import { formatMebibytes, MAX_PAGE_FILE_BYTES } from '../../base/limits.ts'
+import { decodeText } from '../../base/text/encoding.ts'
 import { ADDED_STEPS_LABEL } from './added-step.ts'
 import { SCENARIO_FILE } from './documents.ts'
 import { load } from './player/player.ts'
@@ -44,21 +46,39 @@ export async function openRun(spec: RunSpec): Promise<boolean> {
   return true
 }
 
+/** @throws {SimError} FILE_TOO_LARGE, TEXT_BINARY. */
+async function readText(file: File): Promise<string> {
+  const stream = file.name.endsWith('.gz')
+    ? file.stream().pipeThrough(new DecompressionStream('gzip'))
+    : file.stream()
+  const reader = stream.getReader()
+  const chunks: BlobPart[] = []
+  let size = 0
+  for (let read = await reader.read(); !read.done; read = await reader.read()) {
+    size += read.value.length
+    if (size > MAX_PAGE_FILE_BYTES)
+      throwIssue({
+        code: 'FILE_TOO_LARGE',
+        message: `The file is larger than the limit of ${formatMebibytes(MAX_PAGE_FILE_BYTES)}.`,
+        hint: 'Read it with `etcdsim walk` or `etcdsim inspect`.',
+      })
+    chunks.push(read.value)
+  }
+  return decodeText(new Uint8Array(await new Blob(chunks).arrayBuffer()), file.name)
+}
+
 /** Opens a scenario or a trace, which may be gzipped. See `openRun`. */
 async function openFile(file: File): Promise<boolean> {
   const { name } = file
   let text: string
   try {
-    const stream = name.endsWith('.gz')
-      ? file.stream().pipeThrough(new DecompressionStream('gzip'))
-      : file.stream()
-    text = await new Response(stream).text()
-  } catch {
-    const problem = {
+    text = await readText(file)
+  } catch (thrown) {
+    const damaged = {
       message: 'The file is damaged or cannot be read.',
       hint: 'Download it again.',
     }
-    reject(name, [problem])
+    reject(name, thrown instanceof SimError ? thrown.issues : [damaged])
     return false
   }
   const isTrace = /\.ndjson(\.gz)?$/.test(name) || text.startsWith('{"kind":"etcdsim-trace"')

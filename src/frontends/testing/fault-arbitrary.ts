@@ -21,7 +21,7 @@ import { createFaultSpace, type FaultOptions } from '../../search/faults/space.t
 import { listFaultPasses } from '../../search/shrink/faults.ts'
 import { drawFaults } from '../../search/strategies/clients.ts'
 
-const MAX_MACHINES = 1000
+export const MAX_MACHINES = 1000
 /** An arbitrary may offer endless simpler values. */
 const MAX_CANDIDATES = 500
 

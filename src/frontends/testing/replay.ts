@@ -1,7 +1,6 @@
 import { executionAsyncResource } from 'node:async_hooks'
-import { readFileSync } from 'node:fs'
 import { dirname, relative, resolve } from 'node:path'
-import { throwIssue } from '../../base/errors.ts'
+import { SimError, throwIssue } from '../../base/errors.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
 import {
   describeLaunch,
@@ -9,6 +8,7 @@ import {
   formatRunnerCommand,
 } from '../../harness/files/launch.ts'
 import { toPortablePath } from '../../harness/files/platform.ts'
+import { readText } from '../../harness/files/read-file.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import type { Baseline } from '../../harness/verdict/baseline.ts'
@@ -112,12 +112,13 @@ export function findReplay({ name }: TestIdentity): Replay | undefined {
 function readReplay(path: string): Replay {
   let problem = 'it is not a replay file'
   try {
-    const replay: Replay = JSON.parse(readFileSync(path, 'utf8'))
+    const replay: Replay = JSON.parse(readText(path))
     const file = replay.scenarioFile && resolve(dirname(path), replay.scenarioFile)
     if (typeof replay.seed === 'string' && Array.isArray(replay.faults))
       return file ? { ...replay, scenarioFile: toPortablePath(relative('.', file)) } : replay
   } catch (thrown) {
-    problem = thrown instanceof Error ? thrown.message : problem
+    const { message } = thrown instanceof SimError ? (thrown.issues[0] ?? thrown) : Object(thrown)
+    problem = String(message).replace(/\.$/, '')
   }
   return throwIssue({
     code: 'TESTING_BAD_REPLAY',

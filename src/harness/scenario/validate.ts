@@ -104,12 +104,16 @@ function pruneInvalidParts(
   const keptIndexes = new Map<string, readonly number[]>()
   const fields: Record<string, unknown> = { ...value }
   const prunedKeys = new Set<string>()
-  for (const key of new Set(errors.map(({ path }) => String(path[0] ?? '')))) {
+  const invalid = new Map<string, Set<DocumentPath[number] | undefined>>()
+  for (const { path } of errors) {
+    const key = String(path[0] ?? '')
+    invalid.set(key, (invalid.get(key) ?? new Set()).add(path[1]))
+  }
+  for (const [key, invalidIndexes] of invalid) {
     prunedKeys.add(key)
-    const invalidIndexes = errors.filter(({ path }) => path[0] === key).map(({ path }) => path[1])
     const list = fields[key]
-    if (PRUNABLE_LISTS.has(key) && Array.isArray(list) && invalidIndexes.every(isIndex)) {
-      const indexes = [...list.keys()].filter((index) => !invalidIndexes.includes(index))
+    if (PRUNABLE_LISTS.has(key) && Array.isArray(list) && [...invalidIndexes].every(isIndex)) {
+      const indexes = [...list.keys()].filter((index) => !invalidIndexes.has(index))
       keptIndexes.set(key, indexes)
       fields[key] = indexes.map((index) => list[index])
     } else {

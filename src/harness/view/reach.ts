@@ -21,7 +21,7 @@ export interface ReachOptions {
 /** Timeout of each probe. */
 const TIMEOUT_US = seconds(3)
 /** Maximum number of probes in one matrix. */
-const MAX_CELLS = 20_000
+export const MAX_CELLS = 20_000
 
 /**
  * Probes every registered peer address and its client port with `curl` from every machine. Without

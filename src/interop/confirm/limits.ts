@@ -11,13 +11,13 @@ import { changesDisk } from '../../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { backendVersionOf } from '../../world/hosts.ts'
 
-const MAX_DURATION_US = seconds(3600)
-const MAX_MACHINES = 12
+export const MAX_DURATION_US = seconds(3600)
+export const MAX_MACHINES = 12
 /**
  * The longest link or fsync latency that a scenario may have. The sandbox adds no latency, and a
  * delay up to this size is within the timing noise of a real host.
  */
-const MAX_DELAY_US = ms(20)
+export const MAX_DELAY_US = ms(20)
 
 export function findScenarioLimit(scenario: Scenario): string | undefined {
   const { etcdVersion, endsAt, machines, network, discovery, limits, credentials } = scenario

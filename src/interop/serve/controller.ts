@@ -33,7 +33,7 @@ export interface ControlTarget {
 }
 
 /** A fork of a simulation with 30 machines takes about 0.5 MB. */
-const MAX_FORKS = 1000
+export const MAX_FORKS = 1000
 /** Events to process for a pending request before yielding to the event loop. */
 const MAX_EVENTS_PER_TURN = 50_000
 /** The real time between two checks of whether a request has ended. Unused at manual speed. */

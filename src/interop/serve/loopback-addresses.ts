@@ -10,7 +10,7 @@ export const SERVICE_PORT = 8087
  */
 const SERVICE_OCTET = 10
 const EXTRA_OCTETS = [8, 9]
-const MAX_MACHINES = 254 - SERVICE_OCTET
+export const MAX_MACHINES = 254 - SERVICE_OCTET
 const DEFAULT_IP_PREFIX = '127.0.0'
 
 /**

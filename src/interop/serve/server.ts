@@ -34,7 +34,7 @@ const LOOPBACK = '127.0.0.1'
 /** Time allowed after the last boot for the cluster to bootstrap. */
 const BOOTSTRAP_US = seconds(15)
 
-const MAX_CLIENTS = 100
+export const MAX_CLIENTS = 100
 
 const OPTIONS: OptionRules<ServeOptions> = {
   speed: either(NUMBER, oneOf('manual')),

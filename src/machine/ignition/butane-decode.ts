@@ -193,15 +193,24 @@ function decodeList(
   }
 }
 
-/** Reports each duplicate key of a map. Returns true if there was any. */
+/**
+ * Reports each duplicate key of a map. Returns true if there was any.
+ *
+ * Departure: go-yaml reports every pair of equal keys, and this only those with the first of them.
+ */
 function hasDuplicates(decoder: Decoder, entries: readonly GoYamlEntry[]): boolean {
   const before = decoder.unmarshalErrors.length
-  for (const [position, { key }] of entries.entries()) {
-    for (const later of entries.slice(position + 1)) {
-      if (later.key.kind !== key.kind || keyText(later.key) !== keyText(key)) continue
-      const name = goQuote(keyText(key))
-      const problem = `mapping key ${name} already defined at line ${key.at.line + 1}`
-      decoder.unmarshalErrors.push({ at: later.key.at, problem })
+  const groups = new Map<string, { first: GoYamlNode; later: GoYamlNode[] }>()
+  for (const { key } of entries) {
+    const id = `${key.kind} ${keyText(key)}`
+    if (groups.has(id)) groups.get(id)?.later.push(key)
+    else groups.set(id, { first: key, later: [] })
+  }
+  for (const { first, later } of groups.values()) {
+    for (const { at } of later) {
+      const name = goQuote(keyText(first))
+      const problem = `mapping key ${name} already defined at line ${first.at.line + 1}`
+      decoder.unmarshalErrors.push({ at, problem })
     }
   }
   return decoder.unmarshalErrors.length > before

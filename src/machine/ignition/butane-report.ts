@@ -4,6 +4,7 @@ import {
   START_MARK,
   type YamlMark,
 } from '../../base/go/yaml-node.ts'
+import { memoize } from '../../base/memoize.ts'
 
 /** A path of keys and list indexes from the root, e.g. `['systemd', 'units', 0, 'name']`. */
 export type ButanePath = readonly (string | number)[]
@@ -41,9 +42,14 @@ export function locateEntry(document: GoYamlDocument, { path, isKey }: ButaneEnt
   if (isKey !== true) return findDeepestNode(root, path).at
   const map = findDeepestNode(root, path.slice(0, -1))
   const name = path.at(-1)
-  const entries = map.kind === 'map' ? map.entries : []
-  return entries.find(({ key }) => keyText(key) === name)?.key.at ?? map.at
+  return locateKeys(map).get(name) ?? map.at
 }
+
+/** Each of thousands of keys in a map may have an entry in the report. The first of equal keys counts. */
+const locateKeys = memoize((map: GoYamlNode): ReadonlyMap<unknown, YamlMark> => {
+  const entries = map.kind === 'map' ? map.entries : []
+  return new Map(entries.toReversed().map(({ key }) => [keyText(key), key.at]))
+})
 
 /**
  * Returns the node at exactly this path, or undefined. Aliases are not followed.

@@ -55,14 +55,15 @@ export function readDataUrl(url: string, compression: string): GunzipResult | un
   const match = /^data:[^,]*?(;base64)?,(.*)$/s.exec(url)
   if (match === null) return undefined
   const [, isBase64, data = ''] = match
+  let characters: string
   try {
-    const characters = isBase64 === undefined ? percentDecode(data) : atob(data)
-    if (compression === 'gzip') return gunzip(characters)
-    const bytes = Uint8Array.from(characters, (character) => character.charCodeAt(0))
-    return { kind: 'decompressed', bytes }
+    characters = isBase64 === undefined ? percentDecode(data) : atob(data)
   } catch {
     return undefined
   }
+  if (compression === 'gzip') return gunzip(characters)
+  const bytes = Uint8Array.from(characters, (character) => character.charCodeAt(0))
+  return { kind: 'decompressed', bytes }
 }
 
 /** Percent-decodes to a string with one character per byte. */

@@ -25,6 +25,7 @@ export function lintIgnition(file: string, text: string, options: EtcdLintOption
     const at = Math.max(0, text.search(/"(ignitionV|v)ersion"/))
     return [ignitionIssueAt(source, at, versionIssue(version))]
   }
+  if (text.startsWith('\ufeff')) return [ignitionIssueAt(source, 0, BYTE_ORDER_MARK)]
   const parsed = parseIgnition(text)
   if (parsed.kind === 'failed')
     return [ignitionIssueAt(source, parsed.at, parseIssue(parsed.problem))]
@@ -51,6 +52,12 @@ const versionIssue = (version: string): IssueText => ({
   message: `etcdsim does not know the Ignition version "${version}".`,
   hint: `It knows ${formatNameList(SCHEMA_VERSIONS)}. Write the config for one of them.`,
 })
+
+const BYTE_ORDER_MARK: IssueText = {
+  code: 'JSON',
+  message: 'The file starts with a byte order mark, which Ignition cannot parse.',
+  hint: 'Save the file as UTF-8 without a byte order mark.',
+}
 
 const parseIssue = (problem: string): IssueText => ({
   severity: 'error',

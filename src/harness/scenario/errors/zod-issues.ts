@@ -27,17 +27,21 @@ function convertIssue(
 ): readonly ScenarioIssue[] {
   const path = [...parent, ...issue.path.map(toPathKey)]
   switch (issue.code) {
-    case 'unrecognized_keys':
+    case 'unrecognized_keys': {
+      const known = allowedKeysAt(path)
+      const knownOutside = typeof path.at(-1) === 'string' ? allowedKeysAt(path.slice(0, -1)) : []
+      const inner = listInnerKeys(value, path)
       return issue.keys.map((name) =>
         createUnknownKeyIssue({
           path,
           name,
           value: valueAt(value, [...path, name]),
-          known: allowedKeysAt(path),
-          knownOutside: typeof path.at(-1) === 'string' ? allowedKeysAt(path.slice(0, -1)) : [],
-          owners: findOwners(value, path, name),
+          known,
+          knownOutside,
+          owners: inner.flatMap(({ key, allowed }) => (allowed.includes(name) ? key : [])),
         }),
       )
+    }
     case 'invalid_union':
       return convertUnionIssue(issue.errors, path, value)
     case 'invalid_value':
@@ -54,13 +58,15 @@ function convertIssue(
 }
 
 /**
- * Returns the keys of the mapping at `path` whose own mappings allow `name`. Only the keys that are
+ * Returns the keys of the mapping at `path`, with those that their own mappings allow. Only the keys that are
  * written count, and at the top level also `cluster`, which nearly every scenario needs.
  */
-function findOwners(value: unknown, path: DocumentPath, name: string): readonly string[] {
+function listInnerKeys(value: unknown, path: DocumentPath) {
   const written = Object.keys(valueAt(value, path) ?? {})
   const keys = path.length === 0 ? ['cluster', ...written] : written
-  return keys.filter((key) => allowedKeysAt([...path, key]).includes(name))
+  return keys
+    .map((key) => ({ key, allowed: allowedKeysAt([...path, key]) }))
+    .filter(({ allowed }) => allowed.length > 0)
 }
 
 const toPathKey = (key: PropertyKey): string | number =>

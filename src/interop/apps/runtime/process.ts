@@ -60,7 +60,7 @@ export interface ProcessOptions {
 }
 
 /** More clock reads than this at one time and in one turn of the event loop indicate a busy-wait. */
-const MAX_CLOCK_READS = 1_000_000
+export const MAX_CLOCK_READS = 1_000_000
 
 export const USE_A_TIMER = 'Use a timer: virtual time does not advance while code runs.'
 
