@@ -1,5 +1,5 @@
-// Stores one of each kind of file that a release writes in test/fixtures/releases/MAJOR.MINOR, which
-// test/releases.long.test.ts opens with every later release.
+// Stores one of each kind of file that a release writes in a new folder of test/fixtures/releases,
+// which test/releases.long.test.ts opens with every later release.
 //
 // Usage: npm run freeze-release [-- CHECKOUT], after `npm run build` in that checkout.
 
