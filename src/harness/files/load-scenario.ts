@@ -1,21 +1,19 @@
-import { closeSync, openSync, readFileSync, readSync, type Stats, statSync } from 'node:fs'
+import { type Stats, statSync } from 'node:fs'
 import { delimiter, dirname, isAbsolute, relative, resolve, sep } from 'node:path'
 import { requireArgument, STRING } from '../../base/arguments.ts'
-import { errorMessage, SimError, throwIssue } from '../../base/errors.ts'
+import { inFile, throwIssue, unlessInvalid } from '../../base/errors.ts'
+import { isGzip } from '../../base/go/gunzip.ts'
+import { MAX_DATA_FILE_BYTES, MAX_DOCUMENT_BYTES, MEBIBYTE } from '../../base/limits.ts'
 import { decodeUtf8Lossless } from '../../base/text/utf8.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import { type ScenarioArgument, toScenario } from '../../harness/scenario/build.ts'
 import { type ParsedScenario, parseScenarioWithWarnings } from '../../harness/scenario/parse.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
+import { readBytes } from './read-file.ts'
 import { toRealPath } from './real-path.ts'
 
-const MEBIBYTE = 1_048_576
-/** In bytes. Larger files cannot be scenarios or user-data, so they are not read. */
-const MAX_FILE_SIZE = 4 * MEBIBYTE
-/** In bytes. The limit for steps files and request bodies, which can be large. */
-const MAX_DATA_FILE_SIZE = 128 * MEBIBYTE
-
 const CLI_HINT = 'Check the path, or use a built-in scenario such as new-cluster.'
+const INCLUDED_HINT = 'Use a smaller file. For a recording, record a shorter session.'
 const LIBRARY_HINT =
   'Check the path. Only the command line accepts a name such as new-cluster or fuzz:3.6. In code, load node_modules/etcdsim/scenarios/new-cluster.yaml, or call `fuzz` from etcdsim/testing, whose `onRun` receives each generated scenario.'
 
@@ -72,57 +70,14 @@ export function loadScenarioWithWarnings(
   etcdVersion?: EtcdVersion,
   onInclude?: (path: string) => void,
 ): LoadedScenario {
-  const text = readScenarioText(path, displayName)
+  const text = readDocument(path, displayName)
   const { read, readBytes, paths } = new IncludedFiles(path)
   try {
     const options = { file: displayName, read, readBytes, etcdVersion }
-    return { ...parseScenarioWithWarnings(text, options), includedFiles: paths }
+    const parsed = inFile(displayName, () => parseScenarioWithWarnings(text, options))
+    return { ...parsed, includedFiles: paths }
   } finally {
     for (const included of paths.values()) onInclude?.(included)
-  }
-}
-
-function readScenarioText(path: string, displayName: string): string {
-  const stats = statFile(path, displayName)
-  if (stats.size > MAX_FILE_SIZE) throwTooLarge(displayName, `${Math.ceil(stats.size / MEBIBYTE)}`)
-  try {
-    const text = stats.isFile() ? readFileSync(path, 'utf8') : readStream(path)
-    return text ?? throwTooLarge(displayName, `more than ${MAX_FILE_SIZE / MEBIBYTE}`)
-  } catch (error) {
-    if (error instanceof SimError) throw error
-    const reason = errorMessage(error)
-    return throwIssue({
-      code: 'FILE_UNREADABLE',
-      file: displayName,
-      message: `The file cannot be read: ${reason}.`,
-      hint: 'Check its permissions, for example with `ls -l`.',
-    })
-  }
-}
-
-function throwTooLarge(displayName: string, mebibytes: string): never {
-  return throwIssue({
-    code: 'FILE_TOO_LARGE',
-    file: displayName,
-    message: `The file is ${mebibytes} MiB, but a scenario may be at most 1 MiB.`,
-    hint: 'Pass a scenario file, such as scenarios/new-cluster.yaml.',
-  })
-}
-
-/** Reads a pipe or device, which may never end. Returns undefined if it exceeds `MAX_FILE_SIZE`. */
-function readStream(path: string): string | undefined {
-  const file = openSync(path, 'r')
-  try {
-    const content = Buffer.alloc(MAX_FILE_SIZE + 1)
-    let size = 0
-    while (size < content.length) {
-      const count = readSync(file, content, size, content.length - size, null)
-      if (count === 0) return content.toString('utf8', 0, size)
-      size += count
-    }
-    return undefined
-  } finally {
-    closeSync(file)
   }
 }
 
@@ -162,13 +117,12 @@ function tryStat(path: string): Stats | undefined {
  *
  * @throws {SimError} FILE_MISSING, FILE_IS_FOLDER, FILE_UNREADABLE or FILE_TOO_LARGE.
  */
-export function readDocument(path: string): string {
-  const text = readScenarioText(path, path)
-  // U+FFFD indicates gzip data or invalid UTF-8. Read the file again to get the original bytes.
-  if (!text.includes('\ufffd') || tryStat(path)?.isFile() !== true) return text
-  return text.startsWith('\x1f\ufffd')
-    ? readFileSync(path, 'latin1')
-    : decodeUtf8Lossless(readFileSync(path))
+export function readDocument(path: string, displayName = path): string {
+  statFile(path, displayName)
+  const hint = 'Pass a scenario or user-data, which may have at most 1 MiB of text.'
+  const bytes = readBytes(path, { maxBytes: MAX_DOCUMENT_BYTES, hint }, displayName)
+  const isCompressed = isGzip(bytes.toString('latin1', 0, 2))
+  return isCompressed ? bytes.toString('latin1') : decodeUtf8Lossless(bytes)
 }
 
 /** Reads the files that one scenario names, and remembers them. */
@@ -186,18 +140,15 @@ export class IncludedFiles {
    * @throws {SimError} SCENARIO_FILE_NOT_ALLOWED, FILE_TOO_LARGE, FILE_UNREADABLE.
    */
   readonly read = (file: string): string | undefined => {
-    const path = this.find(file, MAX_FILE_SIZE)
+    const path = this.find(file, MAX_DOCUMENT_BYTES)
     return path === undefined ? undefined : readDocument(path)
   }
 
   /** Like `read`, but returns one character per byte and accepts larger files. */
   readonly readBytes = (file: string): string | undefined => {
-    const path = this.find(file, MAX_DATA_FILE_SIZE)
-    try {
-      return path === undefined ? undefined : readFileSync(path, 'latin1')
-    } catch {
-      return undefined
-    }
+    const path = this.find(file, MAX_DATA_FILE_BYTES)
+    const limit = { maxBytes: MAX_DATA_FILE_BYTES, hint: INCLUDED_HINT }
+    return path && unlessInvalid(() => readBytes(path, limit).toString('latin1'))
   }
 
   private find(file: string, maxSize: number): string | undefined {
@@ -209,7 +160,7 @@ export class IncludedFiles {
     return throwIssue({
       code: 'FILE_TOO_LARGE',
       message: `The file "${file}" is ${Math.ceil(stats.size / MEBIBYTE)} MiB, but at most ${maxSize / MEBIBYTE} MiB are read.`,
-      hint: 'Use a smaller file. For a recording, record a shorter session.',
+      hint: INCLUDED_HINT,
     })
   }
 }

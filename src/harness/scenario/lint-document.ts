@@ -23,14 +23,17 @@ export interface LintDocumentOptions {
 
 /** Top-level keys that only occur in scenario files. */
 const SCENARIO_KEYS =
-  /^(title|etcd-version|seed|cluster|machines|steps|expect|narration|duration):/m
+  /^\ufeff?(title|etcd-version|seed|cluster|machines|steps|expect|narration|duration):/m
+
+/** A machine rejects the byte order mark, but the file is still meant as user-data. */
+const CLOUD_CONFIG_HEADER = /^\ufeff?#cloud-config/
 
 /** Whether a document declares that it is a cloud-config or a Butane config. */
-export const isUserData = (raw: string): boolean => raw.startsWith('#cloud-config') || isButane(raw)
+export const isUserData = (raw: string): boolean => CLOUD_CONFIG_HEADER.test(raw) || isButane(raw)
 
 /** Detects the kind of a document from its keys. Falls back to user-data. */
 export function detectDocumentKind(raw: string): DocumentKind {
-  if (raw.startsWith('#cloud-config')) return 'user-data'
+  if (CLOUD_CONFIG_HEADER.test(raw)) return 'user-data'
   if (isButane(raw)) return 'butane'
   const isFlowScenario =
     /^(\s*#.*\n)*\s*\{/.test(raw) && /[{,]\s*["']?(cluster|machines)["']?\s*:/.test(raw)

@@ -4,7 +4,9 @@ import { createServer } from 'node:http'
 import { basename, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { isLoopbackAddress } from '../../../base/address.ts'
+import { MAX_PAGE_FILE_BYTES } from '../../../base/limits.ts'
 import { builtinScenarios, PACKAGE_FOLDER, packageVersion } from '../../../harness/files/package.ts'
+import { readText } from '../../../harness/files/read-file.ts'
 import { TWO_WORLDS } from '../../../harness/scenario/lessons.ts'
 import { listen } from '../../../interop/serve/listeners.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
@@ -12,7 +14,7 @@ import { isGeneratedScenario, scenarioNameOf } from '../../playground/documents.
 import { type CustomScenario, GUIDE_PATH } from '../../playground/embedded.ts'
 import { formatLink, type Link, parseLink } from '../../playground/link.ts'
 import { embedInPage, readCustomScenario, readPage } from '../playground-page.ts'
-import { loadTraceFile, type RunOverrides, readNdjsonFile } from '../saved-trace.ts'
+import { isTraceFile, loadTraceFile, type RunOverrides } from '../saved-trace.ts'
 import { isTwoWorldsLesson, throwNotAScenario } from '../scenario-files.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { writeOutputFile } from '../write-file.ts'
@@ -110,6 +112,7 @@ function readArgument(
     if (etcdVersion && !isGeneratedScenario(name)) readCustomScenario(name, etcdVersion)
     return undefined
   }
+  const trace = isTraceFile(name) ? readText(name, PAGE_TRACE) : ''
   const saved = loadTraceFile(name, overrides)
   if (saved !== undefined) files.addInput(name)
   const custom = saved
@@ -118,12 +121,17 @@ function readArgument(
         title: saved.scenario.title,
         file: name,
         edits: {},
-        trace: readNdjsonFile(name),
+        trace,
       }
     : readCustomScenario(name, etcdVersion, files.addInput).custom
   // A user's file must not take the place of a lesson.
   const isTaken = isOfPage(custom.name) || custom.name === TWO_WORLDS.name
   return isTaken ? { ...custom, name } : custom
+}
+
+const PAGE_TRACE = {
+  maxBytes: MAX_PAGE_FILE_BYTES,
+  hint: 'Read it with `walk` or `inspect`, or open its scenario.',
 }
 
 const isOfPage = (name: string): boolean =>

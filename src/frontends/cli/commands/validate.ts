@@ -1,6 +1,7 @@
 import type { Issue } from '../../../base/errors.ts'
-import { SimError } from '../../../base/errors.ts'
+import { inFile, SimError } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
+import { isUtf16, UTF16_ISSUE } from '../../../base/text/encoding.ts'
 import { DEFAULT_ETCD_VERSION } from '../../../base/version.ts'
 import type { NotSimulatedWarning } from '../../../harness/engine/not-simulated.ts'
 import { IncludedFiles, readDocument } from '../../../harness/files/load-scenario.ts'
@@ -39,9 +40,11 @@ export async function validateCommand(
   terminal: Terminal,
 ): Promise<ExitCode> {
   const exitCodes = files.map((file) =>
-    options.asUpstream === true
-      ? printUpstreamReport(file, terminal)
-      : validateFile(file, options, terminal),
+    inFile(file, () =>
+      options.asUpstream === true
+        ? printUpstreamReport(file, terminal)
+        : validateFile(file, options, terminal),
+    ),
   )
   return exitCodes.find((code) => code !== 0) ?? 0
 }
@@ -114,6 +117,7 @@ const USER_DATA_SIGNATURE =
 function checkFormat(file: string, raw: string): Issue | undefined {
   if (isTraceFile(file))
     return describeUnsupported(file, 'a trace', 'To read it, pass it to `walk` or `playground`.')
+  if (isUtf16(raw)) return { severity: 'error', ...UTF16_ISSUE, file }
   if (detectDocumentKind(raw) !== 'user-data') return undefined
   if (looksLikeIgnition(raw) || USER_DATA_SIGNATURE.test(raw)) return undefined
   // The linter has its own messages for empty and compressed user-data.

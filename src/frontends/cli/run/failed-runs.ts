@@ -1,10 +1,10 @@
-import { readFileSync } from 'node:fs'
-import { throwIssue } from '../../../base/errors.ts'
+import { SimError, throwIssue } from '../../../base/errors.ts'
 import { describeOtherRelease, UNNAMED_RELEASE } from '../../../base/release.ts'
 import { shellQuote } from '../../../base/text/shell-quote.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import { packageVersion } from '../../../harness/files/package.ts'
 import { quotePath } from '../../../harness/files/platform.ts'
+import { readText } from '../../../harness/files/read-file.ts'
 import type { RunReport } from '../reporters/run-report.ts'
 import { formatExtensionArgs } from './extensions.ts'
 
@@ -37,7 +37,7 @@ export function readFailedRuns(path: string): FailedRuns {
       bugs = [],
       invalidFiles = [],
       stoppedEarly,
-    } = JSON.parse(readFileSync(path, 'utf8')) as Partial<Report>
+    } = JSON.parse(readText(path)) as Partial<Report>
     if (runs?.every(({ injected }) => injected === undefined)) {
       const failed = runs.filter(({ verdict }) => verdict === 'failed' || verdict === 'crashed')
       return {
@@ -51,8 +51,8 @@ export function readFailedRuns(path: string): FailedRuns {
         extensions: runs[0]?.extensions,
       }
     }
-  } catch {
-    // Falls through to the error below.
+  } catch (thrown) {
+    if (thrown instanceof SimError && thrown.issues[0]?.code !== 'FILE_UNREADABLE') throw thrown
   }
   return throwIssue({
     code: 'CLI_NO_REPORT',

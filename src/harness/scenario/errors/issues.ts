@@ -1,4 +1,5 @@
 import type { Issue, IssueData } from '../../../base/errors.ts'
+import { MAX_SIMULTANEOUS_REQUESTS } from '../../../base/limits.ts'
 import { ETCD_VERSIONS, OTHER_RELEASE_HINT, V3_VERSIONS } from '../../../base/version.ts'
 import { EVENT_MACHINE } from '../../../world/actions/triggers.ts'
 import { EXPECTATION_ISSUES } from './expectation-issues.ts'
@@ -444,6 +445,11 @@ const ISSUES = {
   SCENARIO_BAD_STEP_LINE: defineIssue<{ path: string; line: number }>({
     message: (d) => `Line ${d.line} of "${d.path}" is not a valid JSON step.`,
     hint: () => 'Write one step per line, such as {"at": "30s", "stop": "m1"}.',
+  }),
+  SCENARIO_TOO_MANY_AT_ONCE: defineIssue<{ count: number }>({
+    message: (d) =>
+      `With \`every: 0s\`, ${d.count} requests are sent at once; the limit is ${MAX_SIMULTANEOUS_REQUESTS}.`,
+    hint: () => 'Lower "repeat", or write `every: 1ms`.',
   }),
   SCENARIO_BAD_ENDPOINT: defineIssue<{ text: string }>({
     message: (d) => `Invalid endpoint "${d.text}".`,

@@ -11,6 +11,7 @@ import type { PicturePart } from '../../../analysis/render/picture-parts.ts'
 import { parseRfc3339 } from '../../../base/date.ts'
 import { tryParseJson } from '../../../base/json.ts'
 import { formatDuration, parseDuration } from '../../../base/text/duration.ts'
+import { isUtf16, UTF16_ISSUE } from '../../../base/text/encoding.ts'
 import { decodeUtf8, encodeUtf8 } from '../../../base/text/utf8.ts'
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../../base/version.ts'
 import type { Action } from '../../../world/actions/action.ts'
@@ -476,12 +477,16 @@ function readStepsFile(
   const path: DocumentPath = ['steps-file']
   const bytes = readIncludedFile(context, path, file, context.readBytes) ?? ''
   const steps: StepShape[] = []
-  for (const [index, line] of decodeUtf8(bytes).split('\n').entries()) {
+  const text = decodeUtf8(bytes)
+  for (const [index, written] of text.split('\n').entries()) {
+    // This also removes a byte order mark.
+    const line = written.trim()
     if (line === '') continue
     const step = stepSchema.safeParse(tryParseJson(line))
     if (!step.success) {
       const data = { path: file, line: index + 1 }
-      context.errors.push(createIssue('SCENARIO_BAD_STEP_LINE', path, data))
+      const issue = createIssue('SCENARIO_BAD_STEP_LINE', path, data)
+      context.errors.push(isUtf16(text) ? { ...issue, ...UTF16_ISSUE, code: issue.code } : issue)
       return steps
     }
     steps.push(step.data)
