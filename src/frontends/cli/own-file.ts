@@ -2,6 +2,7 @@
 
 import { statSync } from 'node:fs'
 import { unlessInvalid } from '../../base/errors.ts'
+import { isUtf16 } from '../../base/text/encoding.ts'
 import { createSourceText } from '../../base/text/source.ts'
 import { MAX_TEXT_LENGTH } from '../../base/text/text-length.ts'
 import { parseYaml, toPlainValue } from '../../base/text/yaml.ts'
@@ -29,8 +30,8 @@ export function readOwnDocument(path: string): OwnDocument | undefined {
   const hasOwnName = OWN_EXTENSION.test(path)
   if (size > MAX_TEXT_LENGTH) return hasOwnName ? {} : undefined
   const text = unlessInvalid(() => readDocument(path))
-  if (text === undefined || OWN_PREFIXES.some((start) => text.trimStart().startsWith(start)))
-    return {}
+  if (text === undefined || isUtf16(text)) return {}
+  if (OWN_PREFIXES.some((start) => text.trimStart().startsWith(start))) return {}
   const { document, issues } = parseYaml(createSourceText(path, text))
   const content: OwnDocument = Object(issues.length === 0 && toPlainValue(document))
   return hasOwnName || OWN_KEYS.some((key) => key in content) ? content : undefined

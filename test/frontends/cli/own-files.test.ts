@@ -17,6 +17,7 @@ test.each<[string, string | Buffer]>([
   ['scenario.txt', `# A comment\r\n${IDLE_MACHINE}`],
   ['user-data', '#cloud-config\nhostname: a\n'],
   ['user-data-with-mark', '\ufeff#cloud-config\nhostname: a\n'],
+  ['user-data-in-utf-16', Buffer.from('\ufeff#cloud-config\n', 'utf16le')],
   ['user-data.gz', gzipSync('#cloud-config\n')],
   ['boot-script', '#!/bin/sh\netcd\n'],
   ['node.tmpl', 'variant: flatcar\nversion: 1.0.0\n'],
