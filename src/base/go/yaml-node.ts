@@ -18,6 +18,8 @@ export interface GoYamlScalarNode {
   readonly kind: 'scalar'
   readonly at: YamlMark
   readonly text: string
+  /** The offsets of the value as it is written: with its quotes or block header, without its tag or anchor. */
+  readonly span: { readonly from: number; readonly to: number }
   /** Neither quoted nor a block scalar, so it may be a number, a boolean or null. */
   readonly isPlain: boolean
   /** The expanded tag; empty when there is none. */

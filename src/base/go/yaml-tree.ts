@@ -120,7 +120,9 @@ class TreeBuilder {
     const text = getScalarValue(this.source.text, event)
     const isPlain = event.style === SCALAR_STYLE.PLAIN
     if (parent.isFlow && isPlain) this.checkFlowScalar(text, start, parent)
-    return { kind: 'scalar', at: this.source.mark(start), text, isPlain, tag: this.tag(event) }
+    const at = this.source.mark(start)
+    const span = { from: at.index, to: this.source.mark(this.cursor).index }
+    return { kind: 'scalar', at, span, text, isPlain, tag: this.tag(event) }
   }
 
   /** Inside brackets a plain scalar ends at `?`, and v1 allows no colon in it. */

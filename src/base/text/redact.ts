@@ -2,7 +2,7 @@ export const REDACTED = 'REDACTED'
 
 const SECRET_NAME = String.raw`[\w-]*(?:pass(?:wd|word|phrase)?|pwd|secret|credentials?|(?:api|access|private)[_-]?key|(?:auth|access|api)[_-]token)(?:[_-]?(?:hash|key))?`
 
-const isSecretName = (name: string): boolean =>
+export const hasSecretName = (name: string): boolean =>
   new RegExp(`^${SECRET_NAME}$`, 'i').test(name) && !/^(--?|ETCD_)auth.token$/i.test(name)
 
 /**
@@ -16,7 +16,7 @@ const ASSIGNMENT = new RegExp(
 
 /** The password in `scheme://user:password@host` and in etcdctl's `--user=user:password`. */
 const USER_PASSWORD =
-  /((?::\/\/|--user[= ]|ETCDCTL_USER[=:] ?|\s-u )["']?[^\s:/@"']+:)(?:[^\s/"']+(?=@)|(?<!\/\/[^\s/]*)[^\s"']+)/g
+  /((?::\/\/|-user[= ]|(?:ETCDCTL|DISCOVERY)_USER[=:] ?|\s-u )["']?(?!\d+:\d+\s)[^\s:/@"']+:)(?:[^\s/"']+(?=@)|(?<!\/\/[^\s/]*)[^\s"']+)/g
 
 /**
  * The password in `user:password@host`, an address without a scheme. Does not match a `data:` URL,
@@ -26,15 +26,16 @@ const ADDRESS_PASSWORD = /(?<![\w.:-])([\w.-]+:)(?![,;])[^\s/\\"']+(?=@(?!sha256
 
 const PRIVATE_KEY = /(?<=-----BEGIN [A-Z ]*PRIVATE KEY-----)[^-]*/g
 
-/**
- * Masks private keys, passwords in URLs, and the values of settings whose names suggest a secret.
- */
-export const redactText = (text: string): string =>
+/** Masks private keys, and the passwords that follow the name of a user. */
+export const redactCredentials = (text: string): string =>
   text
     .replace(PRIVATE_KEY, (body) => body.replace(/[\w+/=]{8,}/g, REDACTED))
     .replace(USER_PASSWORD, `$1${REDACTED}`)
     .replace(ADDRESS_PASSWORD, `$1${REDACTED}`)
-    .replace(ASSIGNMENT, (match, name, separator, value: string) => {
-      const quote = /^["']/.exec(value)?.[0] ?? ''
-      return isSecretName(name) ? `${name}${separator}${quote}${REDACTED}${quote}` : match
-    })
+
+/** Also masks the values of settings whose names suggest a secret. */
+export const redactText = (text: string): string =>
+  redactCredentials(text).replace(ASSIGNMENT, (match, name, separator, value: string) => {
+    const quote = /^["']/.exec(value)?.[0] ?? ''
+    return hasSecretName(name) ? `${name}${separator}${quote}${REDACTED}${quote}` : match
+  })

@@ -9,6 +9,7 @@ import type { EtcdVersion } from '../../base/version.ts'
 import { IncludedFiles, readDocument } from '../../harness/files/load-scenario.ts'
 import { PACKAGE_FOLDER, PLAYGROUND_PAGE } from '../../harness/files/package.ts'
 import { parseScenario } from '../../harness/scenario/parse.ts'
+import { reduceScenarioFiles } from '../../harness/scenario/reduce/scenario-text.ts'
 import { decodeDocument } from '../../harness/scenario/serialize/companion-files.ts'
 import { SCENARIO_FILE } from '../playground/documents.ts'
 import {
@@ -87,12 +88,25 @@ export function readCustomScenario(
 /**
  * Returns the page with `content` embedded as JSON. `<` is escaped, so that the content cannot
  * close its script element.
+ * @param use Only a served page, whose editor has the user's own files, keeps their secrets.
  */
-export function embedInPage(page: string, content: EmbeddedContent): string {
-  const json = JSON.stringify(content).replaceAll('<', '\\u003c')
+export function embedInPage(
+  page: string,
+  content: EmbeddedContent,
+  use: 'serve' | 'save' = 'save',
+): string {
+  const scenarios = use === 'serve' ? content.scenarios : content.scenarios.map(withoutSecrets)
+  const json = JSON.stringify({ ...content, scenarios }).replaceAll('<', '\\u003c')
   // Use a replacer function, because `$&` is special in a replacement string.
   return page.replace(
     '<body>',
     () => `<body><script type="application/json" id="${EMBEDDED_ID}">${json}</script>`,
   )
+}
+
+function withoutSecrets(custom: CustomScenario): CustomScenario {
+  const { [SCENARIO_FILE]: written, ...included } = custom.edits
+  if (written === undefined) return custom
+  const { text, files } = reduceScenarioFiles(written, new Map(Object.entries(included)))
+  return { ...custom, edits: { ...Object.fromEntries(files), [SCENARIO_FILE]: text } }
 }

@@ -1,6 +1,7 @@
 import { findContainerLinuxSection } from '../../machine/cloudinit/user-data.ts'
 import { createIssue, type DocumentPath } from './errors/issues.ts'
 import { readIncludedFile } from './included-file.ts'
+import { reduceUserData } from './reduce/reduce.ts'
 import type { ResolveContext } from './resolve/context.ts'
 
 /** The text of user-data and its file name. The file name is null for inline user-data. */
@@ -15,7 +16,7 @@ const MAX_USER_DATA_LENGTH = 1_048_576
 
 /**
  * Resolves a `user-data` value. A multi-line string is the document itself; a single line is a file
- * name.
+ * name. The result is reduced: this is the only way by which user-data enters a scenario.
  */
 export function resolveUserData(
   context: ReadContext,
@@ -23,11 +24,13 @@ export function resolveUserData(
   text: string | undefined,
 ): ResolvedUserData {
   if (text === undefined) return { userData: null, userDataFile: null }
-  const userDataFile = text.includes('\n') ? null : text
+  // JSON on one line is taken for a name too, and the error quotes it.
+  const name = text.startsWith('{') ? reduceUserData(text) : text
+  const userDataFile = text.includes('\n') ? null : name
   const userData = userDataFile === null ? text : readUserData(context, path, userDataFile)
   if (findContainerLinuxSection(userData) !== null)
     context.errors.push(createIssue('SCENARIO_CONTAINER_LINUX_CONFIG', path, {}))
-  return { userData, userDataFile }
+  return { userData: reduceUserData(userData), userDataFile }
 }
 
 function readUserData(context: ReadContext, path: DocumentPath, file: string): string {

@@ -2,6 +2,7 @@
 
 import { sha256, sha512 } from '@noble/hashes/sha2.js'
 import { bytesToHex } from '@noble/hashes/utils.js'
+import { decodeLatin1 } from '../../base/go/gunzip.ts'
 import { goQuote } from '../../base/go/quote.ts'
 import {
   boolField,
@@ -144,10 +145,18 @@ function verifyResource(resource: TypedStruct): string | undefined {
   if (data?.kind !== 'decompressed') return data?.problem
   const [name, expected] = stringField(structField(resource, 'verification'), 'hash').split('-')
   if (expected === undefined) return undefined
-  const sum = bytesToHex((name === 'sha256' ? sha256 : sha512)(data.bytes))
-  return sum === expected.toLowerCase()
+  const { actual, original } = hashContent(name, data.bytes)
+  return actual === expected.toLowerCase()
     ? undefined
-    : `hash verification failed (calculated ${sum} but expected ${expected})`
+    : `hash verification failed (calculated ${original} but expected ${expected})`
+}
+
+/** Precedes the hash of the original at the end of reduced content that fails its verification. */
+export const HASH_NOTE = ' #hash-of-original:'
+
+export function hashContent(name: string | undefined, bytes: Uint8Array) {
+  const actual = bytesToHex((name === 'sha256' ? sha256 : sha512)(bytes))
+  return { actual, original: decodeLatin1(bytes).split(HASH_NOTE)[1]?.trim() ?? actual }
 }
 
 /** Returns who may use the files and directories. See `ConfigFilesWritten`. */

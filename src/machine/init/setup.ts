@@ -31,6 +31,7 @@ interface Setup {
   readonly commands: readonly EtcdCommand[]
   /** The files that the user-data writes, by path. */
   readonly files: Files
+  readonly units: readonly UnitDefinition[]
   /**
    * The version for which the user-data is written, which is that of a machine unless the scenario
    * names one. Undefined if it starts no etcd, or one that could have any version.
@@ -56,7 +57,7 @@ export const SPECIFIERS = {
   hostname: 'host',
   kernel: 'kernel',
 }
-const ADDRESS = '192.0.2.1'
+export const ADDRESS = '192.0.2.1'
 
 /**
  * Reads the units that user-data writes, amends, enables or starts, and those that they pull in.
@@ -76,7 +77,7 @@ export const readSetup = memoize((userData: string): Setup => {
   const deciding = active.length > 0 ? active : units
   const runsFlatcarImage = deciding.some((unit) => listUnitEtcds(unit, files).some(isFlatcarImage))
   const etcdVersion = inferVersion(userData, deciding, files, runsFlatcarImage)
-  return { commands, files, etcdVersion, runsFlatcarImage, isUnclear }
+  return { commands, files, units, etcdVersion, runsFlatcarImage, isUnclear }
 })
 
 /** The version of the default `ETCD_IMAGE_TAG`. Source: flatcar/scripts, etcd-member.service. */

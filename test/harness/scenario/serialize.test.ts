@@ -95,7 +95,7 @@ describe('serializeScenario', () => {
   longTest('keeps a scenario with hundreds of machines small enough to parse', () => {
     const scenario = loadScenario('scenarios/discovery/thirty-machines.yaml')
     const [machine] = scenario.machines
-    const userData = `#cloud-config\n${'# filler\n'.repeat(400)}`
+    const userData = `#cloud-config\nssh_authorized_keys:\n${'- filler\n'.repeat(400)}`
     const machines = Array.from({ length: 240 }, (_, index) => ({
       ...machine,
       name: `m${index}`,

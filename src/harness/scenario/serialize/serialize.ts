@@ -14,6 +14,7 @@ import { machineIdOf } from '../../../world/machine-id.ts'
 import { applyAddressChanges, findAddressChanges } from '../address-changes.ts'
 import { serializeEtcdService } from '../etcd-service.ts'
 import { serializeLimits } from '../limits.ts'
+import { withNotice } from '../reduce/scenario-text.ts'
 import type { Scenario } from '../scenario.ts'
 import type { MachineShape, ScenarioInput } from '../schema.ts'
 import { serializeFirewallRule } from '../steps/firewall-rule.ts'
@@ -52,7 +53,10 @@ export function serializeScenario(scenario: Scenario): SerializedScenario {
   })
   const yaml = document.toString({ lineWidth: 0, doubleQuotedMinMultiLineLength: 1e9 })
   return {
-    yaml: yaml.replace(new RegExp(NEEDS_ESCAPE, 'gu'), toEscape),
+    yaml: withNotice(
+      yaml.replace(new RegExp(NEEDS_ESCAPE, 'gu'), toEscape),
+      companionFiles.files.values(),
+    ),
     files: companionFiles.files,
   }
 }
