@@ -13,7 +13,6 @@ import { ADDRESS, readSetup } from '../../../machine/init/setup.ts'
 import { listAssignments, listCommands } from '../../../machine/init/unit-commands.ts'
 import type { Scenario } from '../scenario.ts'
 import { decodeDocument, encodeDocument } from '../serialize/companion-files.ts'
-import type { SerializedScenario } from '../serialize/serialize.ts'
 import { maskCommand } from './mask.ts'
 import { reduceUserData } from './reduce.ts'
 
@@ -162,7 +161,7 @@ export function reduceScenarioFiles(text: string, files: ReadonlyMap<string, str
 }
 
 /** Like `reduceScenarioFiles`, for files with one character per byte. */
-export function reduceSerialized({ yaml, files }: SerializedScenario): SerializedScenario {
+export function reduceSerialized(yaml: string, files: ReadonlyMap<string, string>) {
   const convert = (some: ReadonlyMap<string, string>, change: (text: string) => string) =>
     new Map([...some].map(([name, content]) => [name, change(content)]))
   const reduced = reduceScenarioFiles(yaml, convert(files, decodeDocument))
