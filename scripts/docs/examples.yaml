@@ -564,8 +564,10 @@ assertions:
     steps:
       - { at: 10s, etcdctl: put /a 1, as: write }
       - { at: 11s, etcdctl: get /a --print-value-only, as: read }
+      - { at: 10s, put: { key: /b, value: "2" }, repeat: 5, every: 200ms, as: writes }
     expect:
       - { at: 12s, response: write }
+      - { at: 12s, response: writes, max-outage: 500ms }
       - { at: 12s, response: read, output: "1" }
     duration: 12s
   store: |

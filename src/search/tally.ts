@@ -23,6 +23,9 @@ import { formatUntested, GapTally, type RunGaps, type Untested } from './unteste
 /** The parts of a run, or of its report, that a search adds up. */
 export interface SearchedRun {
   readonly seed: string
+  /** Set if the scenario lists versions, each of which must meet its properties. */
+  readonly etcdVersion?: string | undefined
+  readonly isVersionListed?: true
   readonly verdict: Verdict['kind'] | 'crashed'
   readonly knownBugs?: Verdict['knownBugs'] | undefined
   readonly evidence: Evidence | null
@@ -168,7 +171,10 @@ export class SearchTally {
   /** True once a fault has had an effect in a run that was not set aside. */
   private hasTestedFault = false
   /** The totals of each of the user's properties and invariants, over the runs that checked it. */
-  private readonly checks = new Map<string, RunCheck & { runs: number; hasFailedRun: boolean }>()
+  private readonly checks = new Map<
+    string,
+    RunCheck & { version: string; runs: number; hasFailedRun: boolean }
+  >()
   /** The number of runs that had a workload. Undefined if no run says whether it had one. */
   private runsWithClients: number | undefined
   private idleBugs: readonly string[] | undefined
@@ -215,10 +221,12 @@ export class SearchTally {
     // A run lists a property twice if it includes the results of its baseline.
     const before = new Map(this.checks)
     for (const check of customChecks) {
-      const key = `${check.file} ${check.name}`
+      const version = check.file && run.isVersionListed ? ` on etcd ${run.etcdVersion}` : ''
+      const key = `${check.file}${version} ${check.name}`
       const { checked = 0, hasFailedRun = false, awaitsCluster = true } = this.checks.get(key) ?? {}
       this.checks.set(key, {
         ...check,
+        version,
         checked: checked + check.checked,
         awaitsCluster: awaitsCluster && check.awaitsCluster === true,
         runs: (before.get(key)?.runs ?? 0) + 1,
@@ -325,8 +333,8 @@ export class SearchTally {
   describeUnmetProperties(): readonly string[] {
     return this.unmet
       .filter(({ file }) => file !== undefined || this.failures === 0)
-      .map(({ kind, name, file, runs, awaitsCluster }) => {
-        const property = `The property ${formatProperty({ kind, name })}${file ? ` of ${file}` : ''}`
+      .map(({ kind, name, file, version, runs, awaitsCluster }) => {
+        const property = `The property ${formatProperty({ kind, name })}${file ? ` of ${file}${version}` : ''}`
         return awaitsCluster
           ? `${property} was never checked, because the cluster never formed in ${formatCount(runs, 'run')}. To check its boot too, set "from" to power-on.`
           : `${property} was never true in ${formatCount(runs, 'run')}. Allow more runs, or choose a scenario and faults that reach it.`

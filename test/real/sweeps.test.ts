@@ -201,7 +201,8 @@ test.each([
 
     expect([partial.code, partial.out]).toEqual([1, expect.stringContaining('INCOMPLETE')])
     expect([complete.code, complete.out]).toEqual([0, expect.stringContaining('24 of 24')])
-    expect(complete.out).toContain('failover')
+    for (const name of ['failover.yaml@3.5', 'failover.yaml@3.6', 'rolling-upgrade.yaml'])
+      expect(complete.out).toContain(name)
     for (const line of finished)
       expect(readRuns().filter((other) => other === line)).toHaveLength(1)
   },

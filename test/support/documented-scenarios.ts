@@ -24,10 +24,14 @@ function isShownFailing(block: string, page: string): boolean {
   return file !== undefined && failing.some((command) => command.includes(` ${file} `))
 }
 
-/** Returns the YAML blocks of a page whose expectations should hold. A fragment gets a cluster. */
+/**
+ * Returns the YAML blocks of a page whose expectations should hold. A fragment gets a cluster.
+ * A block with `extends` is left to the test of the package, which has its base.
+ */
 export function listScenariosOnPage(page: string): readonly DocumentedScenario[] {
   return listCodeBlocks(page, 'yaml')
-    .filter((block) => /^expect:/m.test(block) && !isShownFailing(block, page))
+    .filter((block) => /^expect:/m.test(block) && !/^extends:/m.test(block))
+    .filter((block) => !isShownFailing(block, page))
     .map((block, index) => {
       const cluster = /^(cluster|machines):/m.test(block) ? '' : 'cluster: 3\n'
       const duration = /^duration:/m.test(block) ? '' : 'duration: 60s\n'

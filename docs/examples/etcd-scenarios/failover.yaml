@@ -1,5 +1,5 @@
 title: A cluster that has bootstrapped by discovery survives the power loss of its leader
-cluster: { size: 3, bootstrap: discovery }
+extends: production.yaml
 steps:
   - { at: 10s, put: { key: /config, value: v1 } }
   - { at: 12s, crash: leader, duration: 5s }

@@ -15,7 +15,7 @@ jobs:
       matrix:
         shard: [1, 2, 3, 4]
     env:
-      # Runs are deterministic, so each night needs new seeds. Each scenario runs with all 1,000.
+      # Runs are deterministic, so each night needs new seeds. Each scenario runs with all 1,000, on each version that it lists.
       SEEDS: ${{ github.run_number }}000..${{ github.run_number }}999
       SHARD: ${{ matrix.shard }}
       SHARDS: ${{ strategy.job-total }}

@@ -37,7 +37,9 @@ spec:
           workingDir: /results
           env:
             - { name: SCENARIOS, value: /etcd-scenarios }
-            # Each scenario runs with every seed.
+            # Lets a scenario in a subfolder extend a base above it.
+            - { name: ETCDSIM_ALLOW_READ, value: /etcd-scenarios }
+            # Each scenario runs with every seed, on each version that it lists.
             - { name: SEEDS, value: 1..1000 }
             # Must equal `completions`.
             - { name: SHARDS, value: "10" }

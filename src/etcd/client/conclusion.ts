@@ -55,7 +55,7 @@ export const REFUSED: Conclusion = { kind: 'refused' }
  * Unimplemented and Unauthenticated. ResourceExhausted is not among them, because etcd applies the
  * write that exceeds its quota, and still returns "database space exceeded".
  */
-const REFUSAL_CODES: ReadonlySet<number> = new Set([3, 5, 6, 7, 9, 11, 12, 16])
+export const REFUSAL_CODES: ReadonlySet<number> = new Set([3, 5, 6, 7, 9, 11, 12, 16])
 
 const textsOf = (...names: RpcErrorName[]) => names.map((name) => toRpcStatus(name).text)
 

@@ -59,6 +59,7 @@ export interface LoadedScenarios {
 
 /**
  * Loads the scenarios named by `args`, in order. A directory expands to its files, sorted by name.
+ * A file with a list of versions gives a scenario for each, and a file that is only a base gives none.
  * An invalid file is recorded in the result and does not prevent the others from loading.
  * @param extraFiles Files to load after those named by `args`.
  * @param etcdVersion The version to simulate instead of each scenario's own.
@@ -74,6 +75,7 @@ export async function openScenarios(
   const invalidFiles: InvalidFile[] = []
   const warnings: Issue[] = []
   const paths: string[] = []
+  const included: string[] = []
   const leftOut: SkippedFile[] = []
   const catchIssues = async <T>(
     file: string,
@@ -89,13 +91,24 @@ export async function openScenarios(
   }
   const open = async (found: ResolvedFile): Promise<void> => {
     const opened = await catchIssues(found.displayName, async () => {
-      const loaded = await loadResolvedFile(found, etcdVersion, (path) => paths.push(path))
+      const read: string[] = []
+      const loaded = await loadResolvedFile(found, etcdVersion, (path) => read.push(path)).finally(
+        () => {
+          paths.push(...read)
+          // The first path is that of the scenario itself.
+          included.push(...read.slice(1))
+        },
+      )
       requireNeeds(loaded.scenario, { program: formatEtcdsimCommand(), ...extensions })
       return loaded
     })
     if (opened === undefined) return
-    scenarios.push(opened.scenario)
-    warnings.push(...opened.warnings, ...findAssumptions(found.displayName, opened.scenario))
+    scenarios.push(...opened.variants.map(withVersionInName))
+    const assumptions = opened.variants.flatMap((one) => findAssumptions(found.displayName, one))
+    warnings.push(
+      ...opened.warnings,
+      ...new Map(assumptions.map((one) => [one.message, one])).values(),
+    )
   }
   const openDirectory = async (directory: string): Promise<void> => {
     const { requireAllowed, searchDirectory } = await import('./scenario-directory.ts')
@@ -114,8 +127,15 @@ export async function openScenarios(
   for (const found of extraFiles) await open(found)
   const skipped = leftOut.filter(({ path }) => !isUsed(toRealPath(path), paths))
   paths.push(...skipped.map(({ path }) => path))
-  return { scenarios, invalidFiles, warnings, skipped, paths }
+  const { isOnlyBase } = await import('../../harness/files/load-scenario.ts')
+  const invalid = invalidFiles.filter(({ file, issues }) => !isOnlyBase(file, issues, included))
+  return { scenarios, invalidFiles: invalid, warnings, skipped, paths }
 }
+
+const withVersionInName = (scenario: Scenario): Scenario =>
+  scenario.listedVersions
+    ? { ...scenario, name: `${scenario.name}@${scenario.etcdVersion}` }
+    : scenario
 
 /** Whether a file is included by a scenario, or a directory is there for the files that are. */
 const isUsed = (realPath: string, read: readonly string[]): boolean =>

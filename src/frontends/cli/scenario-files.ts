@@ -38,7 +38,7 @@ export async function loadResolvedFile(
       ...fuzzOptions,
       etcdVersion: etcdVersion ?? fuzzOptions.etcdVersion,
     })
-    return { scenario, warnings: [], includedFiles: new Map() }
+    return { scenario, variants: [scenario], warnings: [], includedFiles: new Map() }
   }
   const { loadScenarioWithWarnings } = await import('../../harness/files/load-scenario.ts')
   onRead?.(path)

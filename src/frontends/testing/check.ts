@@ -53,7 +53,7 @@ import type { Failure } from './failure.ts'
 import { blameArbitrary, type Drawn, draw, isArbitrary } from './fault-arbitrary.ts'
 import { SCENARIO_SEARCH_OPTIONS, type ScenarioSearchOptions, searchScenarios } from './fuzz.ts'
 import { drawInput, type Input, throwChangedInput, toInput } from './inputs.ts'
-import { openScenario } from './open-scenario.ts'
+import { openScenario, rejectSeveralVersions } from './open-scenario.ts'
 import { identifyTest, type Replay, type TestIdentity } from './replay.ts'
 import {
   hasOnlyIdleFaults,
@@ -249,6 +249,7 @@ export async function check(
       message: 'everyStep needs a single scenario, and not an arbitrary.',
       hint: 'Call check once for each scenario.',
     })
+  if (!isArbitrary(scenarios)) rejectSeveralVersions(scenarios)
   const defaults = fc.readConfigureGlobal()
   const { seed = defaults.seed ?? randomInt(2 ** 31), from } = options
   const { runs } = readLimits(options, defaults.numRuns)

@@ -1,15 +1,14 @@
 // Turns the first argument of a `check` without a body into the cases that `etcdsim fuzz FILE` uses.
 
-import { unlessInvalid } from '../../base/errors.ts'
+import { throwIssue, unlessInvalid } from '../../base/errors.ts'
 import { type Duration, formatDuration, MAX_DURATION_US } from '../../base/text/duration.ts'
 import { type Micros, ms, type SimTime, seconds } from '../../base/time.ts'
 import type { Simulation } from '../../harness/engine/simulation.ts'
 import { formatEtcdsimCommand } from '../../harness/files/launch.ts'
-import { loadScenarioArgument } from '../../harness/files/load-scenario.ts'
+import { expandScenarioArgument, loadScenarioArgument } from '../../harness/files/load-scenario.ts'
 import { requireNeeds } from '../../harness/run/needs.ts'
-import { isScenario, type ScenarioArgument, toPlainData } from '../../harness/scenario/build.ts'
+import { isScenario, type ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
-import type { ScenarioInput } from '../../harness/scenario/schema.ts'
 import { deadlineOf, lastActionAt } from '../../harness/scenario/timing.ts'
 import { isClusterUp } from '../../interop/apps/cluster.ts'
 import {
@@ -53,7 +52,7 @@ export function openScenario(
       program: formatEtcdsimCommand(),
     })
   const { from = 'up' } = document.input
-  const { steps = [], expect = [], duration } = Object(argument)
+  const { steps = [], expect = [], duration } = isScenario(argument) ? {} : toInput(argument)
   const isPlain = !isScenario(argument) && !duration && steps.length + expect.length === 0
   const mayEndEarly = isPlain && options.strategy !== 'none'
   let staysIdle = false
@@ -114,21 +113,40 @@ function findUpTime(run: Simulation): SimTime {
   return run.now
 }
 
+const toInput = (argument: ScenarioArgument) =>
+  expandScenarioArgument(typeof argument === 'number' ? { cluster: argument } : argument)
+
 /** Keeps the notation of the argument, unless it includes files. */
 function toDocument(argument: ScenarioArgument): ScenarioDocument {
-  if (isScenario(argument)) return documentFromScenario(argument)
   const resolved = loadScenarioArgument(argument)
+  if (isScenario(argument)) return documentFromScenario(resolved)
   const times = [
     ...resolved.machines.map(latestBootOf),
     ...resolved.steps.map(lastActionAt),
     ...resolved.expect.map(({ timing }) => deadlineOf(timing)),
   ]
   const lastAt = Math.max(0, ...times.filter((time) => time < MAX_DURATION_US))
-  const given = typeof argument === 'number' ? { cluster: argument } : argument
+  const given = toInput(argument)
   const duration = given.duration ?? formatDuration(lastAt + DEFAULT_TAIL_US)
-  const input = toPlainData({ ...given, duration }, 'scenario') as ScenarioInput
+  const input = { ...given, duration }
   const document = { input, identity: { name: 'check', file: null }, edits: [], files: new Map() }
   return unlessInvalid(() => resolveDocument(document))
     ? document
     : documentFromScenario(loadScenarioArgument(input))
+}
+
+/**
+ * A search has one version, and would pass without trying the others.
+ * @throws {SimError} BAD_ARGUMENT.
+ */
+export function rejectSeveralVersions(argument: ScenarioArgument): void {
+  const { extends: base, 'etcd-version': own, listedVersions } = Object(argument)
+  if ((base ?? listedVersions) === undefined && !Array.isArray(own)) return
+  const { listedVersions: versions = [], file } = loadScenarioArgument(argument)
+  if (versions.length <= 1) return
+  throwIssue({
+    code: 'BAD_ARGUMENT',
+    message: `check searches one version of etcd, but the scenario lists ${versions.join(', ')}.`,
+    hint: `Call it once for each: check({ extends: '${base ?? file ?? 'FILE.yaml'}', 'etcd-version': '${versions[0]}' }, ...).`,
+  })
 }

@@ -1,12 +1,15 @@
 import { closeSync, openSync, readFileSync, readSync, type Stats, statSync } from 'node:fs'
 import { delimiter, dirname, isAbsolute, relative, resolve, sep } from 'node:path'
 import { requireArgument, STRING } from '../../base/arguments.ts'
-import { errorMessage, SimError, throwIssue } from '../../base/errors.ts'
+import { errorMessage, type Issue, SimError, throwIssue } from '../../base/errors.ts'
 import { decodeUtf8Lossless } from '../../base/text/utf8.ts'
+import { toPlainValue } from '../../base/text/yaml.ts'
 import type { EtcdVersion } from '../../base/version.ts'
-import { type ScenarioArgument, toScenario } from '../../harness/scenario/build.ts'
-import { type ParsedScenario, parseScenarioWithWarnings } from '../../harness/scenario/parse.ts'
+import { readObject, type ScenarioArgument, toScenario } from '../../harness/scenario/build.ts'
+import { parseScenarioWithWarnings } from '../../harness/scenario/parse.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
+import type { ScenarioInput } from '../../harness/scenario/schema.ts'
+import type { ResolvedVersions } from '../../harness/scenario/versions.ts'
 import { toRealPath } from './real-path.ts'
 
 const MEBIBYTE = 1_048_576
@@ -20,8 +23,8 @@ const LIBRARY_HINT =
   'Check the path. Only the command line accepts a name such as new-cluster or fuzz:3.6. In code, load node_modules/etcdsim/scenarios/new-cluster.yaml, or call `fuzz` from etcdsim/testing, whose `onRun` receives each generated scenario.'
 
 /**
- * Loads a scenario file. The files it refers to, such as user-data, are resolved relative to it.
- * They must be in its directory or the working directory, and not hidden, unless the environment
+ * Loads a scenario file. The files it refers to, such as its base and user-data, are resolved relative to it. With a
+ * list in `etcd-version`, the result has the first version. The files must be in its directory or the working directory, and not hidden, unless the environment
  * variable ETCDSIM_ALLOW_READ lists a directory that contains them.
  *
  * @experimental
@@ -44,7 +47,7 @@ export function loadScenario(path: string, displayName: string = path): Scenario
 }
 
 /**
- * Resolves the first argument of `simulate`, `check` or `serve`. The paths of user-data in it are
+ * Resolves the first argument of `simulate`, `check` or `serve`. The paths in it are
  * relative to the working directory.
  *
  * @throws {SimError} as `scenario` does.
@@ -52,10 +55,13 @@ export function loadScenario(path: string, displayName: string = path): Scenario
 export const loadScenarioArgument = (
   argument: ScenarioArgument,
   hosts: readonly string[] = [],
-): Scenario =>
-  toScenario(argument, { read: new IncludedFiles(resolve('scenario.yaml')).read }, hosts)
+): Scenario => toScenario(argument, new IncludedFiles('scenario.yaml'), hosts)
 
-export interface LoadedScenario extends ParsedScenario {
+/** Returns a written argument with all that it inherits. Its paths stay relative to the working directory. */
+export const expandScenarioArgument = (argument: object): Partial<ScenarioInput> =>
+  toPlainValue(readObject(argument, new IncludedFiles('scenario.yaml')).tree) as object
+
+export interface LoadedScenario extends ResolvedVersions {
   /** The real path of each file that the scenario includes, by the name that it uses. */
   readonly includedFiles: ReadonlyMap<string, string>
 }
@@ -242,3 +248,15 @@ export function resolveIncludedFile(directory: string, file: string): string {
     hint: `Copy it next to the scenario. If you trust the scenario, set ETCDSIM_ALLOW_READ=${dirname(path)}.`,
   })
 }
+
+/**
+ * Returns true if a file with these issues is only a base: it has no duration, and another extends it.
+ * @param included The real paths of the files that the other scenarios include.
+ */
+export const isOnlyBase = (
+  path: string,
+  issues: readonly Issue[],
+  included: readonly string[],
+): boolean =>
+  issues.some(({ code, data }) => code === 'SCENARIO_MISSING_KEY' && data?.key === 'duration') &&
+  included.includes(toRealPath(resolve(path)))

@@ -35,7 +35,15 @@ const failureSchema = z.object({
     })
     .exactOptional(),
   at: z.int(),
-  location: z.object({ file: text, line: z.int(), column: z.int(), excerpt: text }).nullable(),
+  location: z
+    .object({
+      file: text,
+      line: z.int(),
+      column: z.int(),
+      excerpt: text,
+      isInherited: z.literal(true).exactOptional(),
+    })
+    .nullable(),
 })
 
 const eventSchema = z.object({

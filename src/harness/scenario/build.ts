@@ -2,12 +2,14 @@ import { describeArgument, FUNCTION, validateOptions } from '../../base/argument
 import { SimError, throwIssue } from '../../base/errors.ts'
 import { formatDuration, MAX_DURATION_US } from '../../base/text/duration.ts'
 import { findUndefinedValues } from './errors/dropped-parts.ts'
-import type { DocumentPath, ScenarioIssue } from './errors/issues.ts'
-import { getRegistryNames } from './registry-names.ts'
+import type { ScenarioIssue } from './errors/issues.ts'
+import { merge, mergeBases } from './extends.ts'
+import type { FileReader } from './included-file.ts'
 import { withAppHosts } from './resolve/machines.ts'
 import type { Scenario } from './scenario.ts'
 import type { ScenarioInput } from './schema.ts'
-import { validateScenario } from './validate.ts'
+import { resolveVersions } from './versions.ts'
+import { toTree, type WrittenDocument, withPathInMessage } from './written.ts'
 
 /**
  * A type that accepts a variable with `as const`, which is read-only, or without it, in which
@@ -29,8 +31,8 @@ export type Widened<T> = T extends string
 /** Options for {@link scenario}. */
 export interface BuildOptions {
   /**
-   * Returns the text of a user-data file, or undefined if it is missing. Without it, user-data must
-   * be inline.
+   * Returns the text of user-data or of a base, or undefined if the file is missing. Without it,
+   * user-data must be inline.
    */
   readonly read?: (path: string) => string | undefined
 }
@@ -61,15 +63,13 @@ export interface BuildOptions {
  */
 export function scenario(input: Widened<ScenarioInput>, options: BuildOptions = {}): Scenario {
   validateOptions('scenario', options, { read: FUNCTION })
-  const result = validateScenario(toPlainData(input, 'scenario'), {
-    file: null,
-    read: options.read ?? (() => undefined),
-    locate: () => null,
-    known: getRegistryNames(),
-  })
-  if (result.kind === 'invalid') throw toSimError(result.errors)
-  return result.scenario
+  const read = options.read ?? (() => undefined)
+  return resolveVersions(readObject(input, { read }), { read }).scenario
 }
+
+/** @throws {SimError} as `toPlainData` and `mergeBases` do. */
+export const readObject = (input: unknown, files: FileReader): WrittenDocument =>
+  mergeBases({ tree: toTree(toPlainData(input, 'scenario')) }, files)
 
 /**
  * The first argument of `simulate`, `check` and `serve`: a scenario in the notation of a file, in
@@ -101,10 +101,13 @@ interface WrittenScenario extends Partial<Widened<Omit<ScenarioInput, 'steps'>>>
  */
 export function toScenario(
   argument: ScenarioArgument,
-  options: BuildOptions = {},
+  files: FileReader = { read: () => undefined },
   hosts: readonly string[] = [],
 ): Scenario {
-  if (isScenario(argument)) return addHosts(argument, hosts)
+  if (isScenario(argument)) {
+    rejectMixedScenario(argument)
+    return addHosts(argument, hosts)
+  }
   const input: WrittenScenario = typeof argument === 'number' ? { cluster: argument } : argument
   if (typeof input !== 'object' || input === null || Array.isArray(input)) {
     throwIssue({
@@ -113,9 +116,29 @@ export function toScenario(
       hint: "Pass 3, { cluster: 3, 'etcd-version': '3.5' } or loadScenario('FILE.yaml').",
     })
   }
-  const duration = input.duration ?? formatDuration(MAX_DURATION_US)
   const added = hosts.length > 0 && { hosts: [input.hosts ?? [], hosts].flat() }
-  return scenario({ ...input, ...added, duration }, options)
+  const { tree } = readObject({ ...input, ...added }, files)
+  const defaults = toTree({ duration: formatDuration(MAX_DURATION_US) })
+  return resolveVersions({ tree: merge(defaults, tree) }, files).scenario
+}
+
+/**
+ * Rejects a resolved scenario to which keys in the notation of a file have been added.
+ * @throws {SimError} SCENARIO_BAD_ARGUMENT.
+ */
+export function rejectMixedScenario(resolved: Scenario): void {
+  const marks = { steps: 'actions', expect: 'timing', properties: 'assertions', machines: 'bootAt' }
+  const key = Object.keys(resolved).find((name) =>
+    name in marks
+      ? [Object(resolved)[name] ?? []].flat().some((item) => !(Object(marks)[name] in Object(item)))
+      : /^(extends|cluster|hosts|duration|etcd-version|allow-skipped)$/.test(name),
+  )
+  if (key === undefined) return
+  throwIssue({
+    code: 'SCENARIO_BAD_ARGUMENT',
+    message: `"${key}" cannot be added to a scenario that has been loaded or built.`,
+    hint: `Extend its file instead: { extends: '${resolved.file ?? 'FILE.yaml'}', '${key}': ... }.`,
+  })
 }
 
 /**
@@ -167,22 +190,5 @@ export function toPlainData(value: unknown, name: string): unknown {
 }
 
 /** Returns an error whose messages start with the paths of the issues. */
-export function toSimError(errors: readonly ScenarioIssue[]): SimError {
-  return new SimError(
-    errors.map(({ path, target: _, ...issue }) => ({
-      ...issue,
-      message: `${formatPath(path)}: ${issue.message}`,
-    })),
-  )
-}
-
-function formatAccessor(key: string | number): string {
-  if (typeof key === 'number') return `[${key}]`
-  return /^[A-Za-z_$][\w$]*$/.test(key) ? `.${key}` : `['${key}']`
-}
-
-/** Formats a path as a TypeScript expression: `steps[2].put`. */
-function formatPath(path: DocumentPath): string {
-  const text = path.map(formatAccessor).join('')
-  return text === '' ? 'scenario' : text.replace(/^\./, '')
-}
+export const toSimError = (errors: readonly ScenarioIssue[]): SimError =>
+  new SimError(errors.map(withPathInMessage))

@@ -67,3 +67,9 @@ export function mayServeV2({ etcdVersion, args, env, files }: Launch): boolean {
   const parsed = parseEtcdConfig({ etcdVersion, args, env, files: (path) => files?.get(path) })
   return parsed.kind === 'exits' || parsed.config.isV2Enabled || parsed.config.proxy !== 'off'
 }
+
+/** Returns the scenario's version, unless every machine has another one of its own. */
+export function findSimulatedVersion(scenario: Scenario): EtcdVersion {
+  const versions = listLaunches(scenario).map(({ etcdVersion }) => etcdVersion)
+  return versions.find((one) => one === scenario.etcdVersion) ?? versions[0] ?? scenario.etcdVersion
+}

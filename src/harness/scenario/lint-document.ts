@@ -23,7 +23,7 @@ export interface LintDocumentOptions {
 
 /** Top-level keys that only occur in scenario files. */
 const SCENARIO_KEYS =
-  /^(title|etcd-version|seed|cluster|machines|steps|expect|narration|duration):/m
+  /^(extends|title|etcd-version|seed|cluster|machines|steps|expect|narration|duration):/m
 
 /** Whether a document declares that it is a cloud-config or a Butane config. */
 export const isUserData = (raw: string): boolean => raw.startsWith('#cloud-config') || isButane(raw)
@@ -33,7 +33,7 @@ export function detectDocumentKind(raw: string): DocumentKind {
   if (raw.startsWith('#cloud-config')) return 'user-data'
   if (isButane(raw)) return 'butane'
   const isFlowScenario =
-    /^(\s*#.*\n)*\s*\{/.test(raw) && /[{,]\s*["']?(cluster|machines)["']?\s*:/.test(raw)
+    /^(\s*#.*\n)*\s*\{/.test(raw) && /[{,]\s*["']?(extends|cluster|machines)["']?\s*:/.test(raw)
   return isFlowScenario || SCENARIO_KEYS.test(raw)
     ? 'scenario'
     : findContainerLinuxSection(raw) === null

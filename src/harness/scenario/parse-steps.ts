@@ -7,7 +7,7 @@ import { LayeredSet } from '../../base/layered-set.ts'
 import { formatDuration, MAX_DURATION_US, parseDuration } from '../../base/text/duration.ts'
 import { createSourceText } from '../../base/text/source.ts'
 import { parseYaml, toPlainValue } from '../../base/text/yaml.ts'
-import { type SimTime, seconds } from '../../base/time.ts'
+import { NEVER, type SimTime, seconds } from '../../base/time.ts'
 import type { Action } from '../../world/actions/action.ts'
 import { canFail, isRequestAction } from '../../world/actions/action-properties.ts'
 import { formatRequestId } from '../../world/actions/repetition.ts'
@@ -17,7 +17,6 @@ import { toPlainData, toSimError } from './build.ts'
 import { findReservedKeys, findUndefinedValues } from './errors/dropped-parts.ts'
 import { createIssue, type DocumentPath, type ScenarioIssue } from './errors/issues.ts'
 import { convertZodIssues } from './errors/zod-issues.ts'
-import { locateIssues, stripByteOrderMark } from './parse.ts'
 import { findStartablePrograms } from './programs.ts'
 import { getRegistryNames } from './registry-names.ts'
 import {
@@ -28,6 +27,7 @@ import {
 } from './resolve/context.ts'
 import { type ExpectationScope, resolveExpectations, TIMING_KEYS } from './resolve/expectations.ts'
 import { resolveProperties } from './resolve/properties.ts'
+import { withBootsBefore } from './resolve/regions.ts'
 import {
   collectFaultNames,
   listStepVariables,
@@ -40,6 +40,7 @@ import type { Assertion, Expectation, Scenario, ScenarioStep } from './scenario.
 import { type Step, type StepShape, scenarioSchema } from './schema.ts'
 import { lastActionAt } from './timing.ts'
 import { Vocabulary } from './vocabulary.ts'
+import { locateIssues, stripByteOrderMark } from './written.ts'
 
 /**
  * The steps of a run and what they define. A run keeps one index, so that parsing a step does not
@@ -217,7 +218,7 @@ export function parseStepsText(
   if (issues.length > 0) throw new SimError(issues.map(withStepHint))
   const { steps, errors } = resolveEntries(toPlainValue(document), scope)
   if (errors.length === 0) return steps
-  throw new SimError(locateIssues(source, document, errors))
+  throw new SimError(locateIssues({ tree: document, source }, errors))
 }
 
 /** A run continues for at least this long after an added step, so that its effects are visible. */
@@ -320,8 +321,8 @@ class StepNames {
 
 /** Creates a context in which names resolve as they would in the scenario's own file. */
 function createContext(
-  { scenario: { etcdVersion, machines, discovery }, bugs = [] }: StepScope,
-  { roles }: StepIndex,
+  { scenario: { etcdVersion, machines, discovery }, bugs = [], now = NEVER }: StepScope,
+  { roles, steps }: StepIndex,
 ): ResolveContext {
   const known = getRegistryNames()
   return {
@@ -329,7 +330,7 @@ function createContext(
     warnings: [],
     roles: createRoleScope(roles.aliases, roles.groups),
     etcdVersion,
-    machines: new Map(machines.map((machine) => [machine.name, machine])),
+    machines: withBootsBefore(new Map(machines.map((one) => [one.name, one])), steps, now + 1),
     discovery,
     known: { ...known, bugs: [...new Set([...known.bugs, ...bugs])] },
     locate: () => null,

@@ -35,10 +35,15 @@ export interface Scenario {
   /** The etcd version that the machines run. */
   readonly etcdVersion: EtcdVersion
   /**
-   * Set if `etcdVersion` has replaced the version in `file`, so that a command must name it.
+   * Set if `file` has another version or several, so that a command must name it.
    * @internal
    */
   readonly isVersionOverridden?: true
+  /**
+   * The versions in `etcd-version`, if that is a list. `etcdVersion` is one of them.
+   * @internal
+   */
+  readonly listedVersions?: readonly EtcdVersion[]
   /** Any non-empty string. */
   readonly seed: string
   /**
@@ -228,6 +233,8 @@ export type Assertion =
     }
   | ResponseAssertion
   | CommandAssertion
+  /** The workload or repeated write named `step` has ended, and had no outage longer than `maxUs`. */
+  | { readonly kind: 'outage'; readonly step: string; readonly maxUs: Micros }
   /**
    * The key has this value in the local v3 or v2 store of a running member. Null asserts that the
    * key exists in neither.

@@ -165,7 +165,9 @@ const machine = z.strictObject({
     .describe("The etcd version installed on this machine. Default: the scenario's."),
   region: stringSchema
     .optional()
-    .describe('Private addresses are only reachable within the same region.'),
+    .describe(
+      'Private addresses are only reachable within the same region. In a list of machines, the name of a region stands for its machines.',
+    ),
   provider: z
     .enum(PROVIDER_NAMES)
     .optional()
@@ -352,6 +354,11 @@ const assertionFields = {
   failure: enumHintSchema(CONNECTION_FAILURES)
     .optional()
     .describe('The reason the request got no response, such as total-timeout.'),
+  'max-outage': durationSchema
+    .optional()
+    .describe(
+      'For the `response` of a workload or a repeated write: how long writes may stop working. An outage runs from sending a write to the next acknowledgement of any write of the step, or to the end of the step. Single requests may then fail.',
+    ),
   store: z
     .record(z.string(), textMatcher.nullable())
     .optional()
@@ -469,7 +476,7 @@ export const stepSchema = z.strictObject({
     .max(100_000)
     .optional()
     .describe(
-      'How many times to send the request of the step. Requires `every`. With `at: 10s`, `repeat: 3` and `every: 1s`, the requests are sent at 10s, 11s and 12s, even if an earlier one has no response yet. The step fails if any of the requests fails. With `when`, only the first request waits for the event. A role such as `leader` is looked up once, so all requests use the same machine. Cannot be combined with `as`.',
+      'How many times to send the request of the step. Requires `every`. With `at: 10s`, `repeat: 3` and `every: 1s`, the requests are sent at 10s, 11s and 12s, even if an earlier one has no response yet. The step fails if any of the requests fails. With `when`, only the first request waits for the event. A role such as `leader` is looked up once, so all requests use the same machine. Only a repeated write can have `as`, for `max-outage`.',
     ),
   every: durationSchema.optional().describe('Time from one request of `repeat` to the next.'),
   duration: faultDurationSchema
@@ -586,15 +593,22 @@ const narrationStep = z.strictObject({
  * The structure of a scenario file. References and durations are validated later, in `resolve/`.
  */
 export const scenarioSchema = z.strictObject({
+  extends: z
+    .string()
+    .optional()
+    .describe(
+      'The path of a base file, whose keys this scenario inherits. Maps merge by key and `machines` by name. Steps, expectations, flags and other lists of things that add up are appended. Any other value replaces that of the base. The exact rules are in the section "Bases" of the page "How scenarios run".',
+    ),
   title: stringSchema.optional().describe('One line. Default: the name of the file.'),
   description: stringSchema.optional().describe('A sentence or two on what the scenario is about.'),
   source: stringSchema
     .optional()
     .describe('The document or report on which the scenario is based.'),
-  'etcd-version': etcdVersionSchema
+  'etcd-version': z
+    .union([etcdVersionSchema, z.array(etcdVersionSchema).min(1)])
     .optional()
     .describe(
-      `One of ${ETCD_VERSIONS.join(', ')}. A patch release, such as 3.5.16, runs as the simulated one. Default: the version that the user-data of the machines implies, or else ${DEFAULT_ETCD_VERSION}.`,
+      `One of ${ETCD_VERSIONS.join(', ')}, or a list to run the scenario on each. A patch release, such as 3.5.16, runs as the simulated one. Default: the version that the user-data of the machines implies, or else ${DEFAULT_ETCD_VERSION}.`,
     ),
   seed: stringSchema.optional().describe('Each seed gives a different run. Default: 1.'),
   'fixed-seed': z
@@ -702,7 +716,9 @@ export const scenarioSchema = z.strictObject({
   takeaway: stringSchema
     .optional()
     .describe('A one-sentence summary, shown at the end of the walkthrough.'),
-  duration: durationSchema.describe('The virtual time at which the run ends.'),
+  duration: durationSchema.describe(
+    'The virtual time at which the run ends. Required, except in a base or if it is inherited.',
+  ),
   'end-with-workload': z
     .boolean()
     .optional()
@@ -757,7 +773,8 @@ export type PatternShape = z.output<typeof pattern>
 
 /** Returns the JSON Schema of scenario files, for editor support. */
 export function scenarioJsonSchema(): object {
-  return z.toJSONSchema(scenarioSchema, {
+  // A base needs no duration, and a scenario may inherit it.
+  return z.toJSONSchema(scenarioSchema.partial({ duration: true }), {
     io: 'input',
     // Allow YAML merge keys (`<<: *name`).
     override({ jsonSchema }) {

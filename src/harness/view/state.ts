@@ -1,6 +1,7 @@
 import type { StateView, TimeView, TokenState } from '../../analysis/render/state.ts'
 import { formatRfc3339 } from '../../base/date.ts'
 import type { Simulation } from '../engine/simulation.ts'
+import { findSimulatedVersion } from '../scenario/launches.ts'
 
 export function captureTime({ now, scenario }: Simulation): TimeView {
   return { time: now, date: formatRfc3339(scenario.startUs + now, 6) }
@@ -14,7 +15,7 @@ export function captureState(run: Simulation): StateView {
   const { scenario, seed } = run
   return {
     scenario: scenario.name,
-    etcdVersion: scenario.etcdVersion,
+    etcdVersion: findSimulatedVersion(scenario),
     seed,
     ...captureTime(run),
     machines: run.machines().map(({ exits, ...machine }) => ({

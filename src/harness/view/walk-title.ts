@@ -1,4 +1,5 @@
 import { clampWalkWidth, renderDescription, renderTitle } from '../../analysis/render/walk/title.ts'
+import { findSimulatedVersion } from '../scenario/launches.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { DEFAULT_WIDTH, type WalkthroughOptions } from './walk-style.ts'
 
@@ -12,7 +13,8 @@ export function renderWalkthroughTitle(
   options: WalkthroughOptions = {},
 ): readonly string[] {
   const { width = DEFAULT_WIDTH, ascii = false, color = false } = options
-  const { etcdVersion, narration } = scenario
+  const { narration } = scenario
+  const etcdVersion = findSimulatedVersion(scenario)
   const layout = { width: clampWalkWidth(width), ascii, color }
   return [
     ...renderTitle(layout, narration, { etcdVersion, seed }),

@@ -24,6 +24,7 @@ import {
 import { formatReport, wrapSentence } from '../report/format-report.ts'
 import type { Run } from '../run/run.ts'
 import type { SavedRun } from '../run/saved-run.ts'
+import { findSimulatedVersion } from '../scenario/launches.ts'
 import { DEFAULT_WIDTH, type WalkthroughOptions } from './walk-style.ts'
 
 /**
@@ -77,7 +78,7 @@ function resolveOptions(run: Run | SavedRun, options: WalkthroughOptions): WalkO
     history: readClusterHistory(run.endState()?.world),
     raftMessages: run.narratedMessages(),
     applicationLog: 'applicationLog' in run ? run.applicationLog : [],
-    etcdVersion: scenario.etcdVersion,
+    etcdVersion: findSimulatedVersion(scenario),
     seed: run.seed,
     summary: {
       endedAt: run.end.at,

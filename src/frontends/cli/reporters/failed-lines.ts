@@ -4,6 +4,7 @@ import { formatSeedList } from '../seed-range.ts'
 import type { JobInfo } from './reporter.ts'
 import {
   formatRunFacts,
+  formatSubject,
   hasExpectedOutcome,
   type RunReport,
   runLabel,
@@ -62,9 +63,10 @@ export class FailedLines {
   add(report: RunReport): void {
     const { name, file, reproCommand: command } = report
     const seed = runLabel(report)
-    this.runs.set(file, (this.runs.get(file) ?? 0) + 1)
+    const subject = formatSubject(report)
+    this.runs.set(subject, (this.runs.get(subject) ?? 0) + 1)
     if (hasExpectedOutcome(report)) return
-    const lines = this.getOrCreateLines(file)
+    const lines = this.getOrCreateLines(subject)
     for (const [position, reason] of report.reasons.entries()) {
       const cause = report.failures[position]
       const location = cause?.location

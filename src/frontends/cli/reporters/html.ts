@@ -15,7 +15,7 @@ import {
   type Reporter,
   type ReportOutput,
 } from './reporter.ts'
-import { CheckTally, hasExpectedOutcome, type RunReport } from './run-report.ts'
+import { CheckTally, formatSubject, hasExpectedOutcome, type RunReport } from './run-report.ts'
 
 /**
  * The maximum number of failed runs to list for one scenario. Additional failures are only counted.
@@ -47,7 +47,8 @@ class HtmlReport {
   private readonly sources = new Map<string, Source | null>()
 
   add(report: RunReport): void {
-    const { file, seed, verdict, reasons, failures, reproCommand, stats } = report
+    const { seed, verdict, reasons, failures, reproCommand, stats } = report
+    const file = formatSubject(report)
     const results = this.results.get(file) ?? {
       passed: 0,
       expectedFailures: 0,

@@ -18,6 +18,7 @@ import {
   type RunReport,
   runLabel,
 } from './run-report.ts'
+import { TrafficTally } from './traffic.ts'
 
 /** Maximum number of different failures per group that are reported in full. */
 const MAX_DETAILED_FAILURES = 10
@@ -39,6 +40,7 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
   let done = 0
   let progress: Progress | undefined
   let groupChecks = new CheckTally()
+  let traffic = new TrafficTally()
   let groupCount = 0
   /** Verdicts are withheld while a search is inconclusive, because it may still fail. */
   const withheld: { text: string; file: string; inconclusive: string }[] = []
@@ -55,6 +57,7 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       group = next
       groupCount += 1
       groupChecks = new CheckTally()
+      traffic = new TrafficTally()
       failed = []
       failureKeys.clear()
       known = []
@@ -67,6 +70,7 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       done += 1
       checks.add(report)
       groupChecks.add(report)
+      traffic.add(report)
       count[report.verdict === 'crashed' ? 'failed' : report.verdict] += 1
       if (!hasExpectedOutcome(report)) failed.push(runLabel(report))
       const isNewFailure = !hasExpectedOutcome(report) && !failureKeys.has(failureKey(report))
@@ -105,7 +109,11 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       const skipped = done < planned && !range.isOpen ? `, ${planned - done} not run` : ''
       const result = `${done - failed.length} of ${done} as expected${formatExemptions(known)}${skipped}`
       const counts = totals === null || failed.length > 0 ? '' : `  ${formatChecked(totals)}`
-      const remark = note === null ? '' : `  With ${note}.\n`
+      const remarks = [
+        ...(note === null ? [] : [`With ${note}.`]),
+        ...traffic.format({ namesSeed: unit === 'seed' }),
+      ]
+      const remark = remarks.map((line) => `  ${line}\n`).join('')
       outVerdict(`${label}  ${name.padEnd(22)} ${runs}  ${result}${counts}\n${remark}`)
     },
     end(end) {
@@ -188,7 +196,8 @@ function formatReport(
       : ''
   const head = `${label}  ${name.padEnd(22)} ${formatRunStats(report)}${counts}${suffix}`
   const outcome = verdict === 'passed' ? [] : formatOutcome(report, output.name, isVerbose)
-  return [head, ...[...outcome, ...(report.notes ?? [])].map((line) => `  ${line}`)]
+  const traffic = new TrafficTally().add(report).format()
+  return [head, ...[...traffic, ...outcome, ...(report.notes ?? [])].map((line) => `  ${line}`)]
 }
 
 /** A progress line that is redrawn in place. */

@@ -1,6 +1,7 @@
 import { describeKnownBug } from '../../../analysis/invariants/known-bugs.ts'
 import { formatProperty } from '../../../analysis/invariants/property.ts'
 import { renderDivergence } from '../../../analysis/render/divergence.ts'
+import type { Traffic } from '../../../analysis/requests/traffic.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
@@ -26,6 +27,7 @@ import { hashEvents } from '../../../world/trace/ndjson.ts'
 import { withProgramName } from '../program-name.ts'
 import type { ExtensionOptions } from '../run/extensions.ts'
 import { formatSeedList } from '../seed-range.ts'
+import { listTraffic } from './traffic.ts'
 
 /** The result of one run. Plain JSON data, so that a worker process can send it. */
 export interface RunReport {
@@ -35,8 +37,10 @@ export interface RunReport {
   readonly seed: string
   /** The values of `--bug`. */
   readonly bugs: readonly string[]
-  /** The value of `--etcd-version`, if it replaced the scenario's version. */
+  /** The value of `--etcd-version`, or the version of this run if the scenario lists several. */
   readonly etcdVersion?: EtcdVersion | undefined
+  /** Present if `etcdVersion` is from a list in the scenario. */
+  readonly isVersionListed?: true
   /** The values of `--module` and `--fail-on-known-bugs`, if one was given. */
   readonly extensions?: ExtensionOptions | undefined
   /** Present with `--strict`, or if the scenario has `strict: true`. */
@@ -74,6 +78,8 @@ export interface RunReport {
   readonly failures: readonly RunFailure[]
   /** The counts of what the run checked. Null whenever `stats` is null. */
   readonly totals: RunTotals | null
+  /** The requests of each workload that the scenario has, and of each step with `max-outage`. Absent if there are none. */
+  readonly traffic?: readonly Traffic[]
   /** See `Run.evidence`. Null whenever `stats` is null. */
   readonly evidence: Run['evidence'] | null
   /** See `Run.warnings`. */
@@ -130,8 +136,10 @@ export function createRunReport(run: Run, bare: RunReport, inputs: RunReportInpu
   const { knownBugs } = verdict
   const reasons = details.length === 0 ? runReasons : [...runReasons, NONDETERMINISM_MESSAGE]
   const customChecks = selectCustomChecks(run.checks)
+  const traffic = listTraffic(run)
   return {
     ...bare,
+    ...(traffic.length > 0 && { traffic }),
     ...(customChecks.length === 0 ? {} : { customChecks }),
     verdict: details.length === 0 ? verdict.kind : 'failed',
     ...(knownBugs === undefined ? {} : { knownBugs }),
@@ -224,16 +232,9 @@ export class CheckTally {
   /** The invariants of `--module` by name, with their results over all runs. */
   private readonly custom = new Map<string, RunCheck>()
 
-  add({
-    name,
-    file,
-    verdict,
-    failures,
-    totals,
-    evidence,
-    warnings,
-    customChecks = [],
-  }: RunReport): void {
+  add(report: RunReport): void {
+    const { name, verdict, failures, totals, evidence, warnings, customChecks = [] } = report
+    const file = formatSubject(report)
     for (const check of customChecks.filter((one) => one.file === undefined)) {
       const { checked = 0, holds = true } = this.custom.get(check.name) ?? {}
       const sum = { checked: checked + check.checked, holds: holds && check.holds }
@@ -329,6 +330,10 @@ function formatNondeterminism(determinism: DeterminismResult): readonly string[]
   }
 }
 
+/** Names what a run belongs to: its file and, if that lists several, its version. */
+export const formatSubject = ({ file, etcdVersion, isVersionListed }: RunReport): string =>
+  isVersionListed ? `${file}@${etcdVersion}` : file
+
 /** Names a run among those of its scenario, such as `seed 1` or `seed 1, fault 7`. */
 export const formatRunName = ({ seed, fault }: RunReport): string =>
   fault === undefined ? `seed ${seed}` : `seed ${seed}, fault ${fault}`
@@ -345,11 +350,13 @@ export const runUnit = ({ fault }: RunReport): 'seed' | 'fault' =>
  * fail the same check first, and the same properties of the user. If no check is named, their first
  * failure reasons must differ only in numbers.
  */
-export function failureKey({ file, failures, reasons }: RunReport): string {
+export function failureKey(report: RunReport): string {
+  const { failures, reasons } = report
   const [first] = failures
   const own = failures.flatMap(({ kind, name }) => (kind === 'property' ? name : []))
-  const check = first && `${first.kind} ${first.name} ${first.location?.line}`
-  return `${file} ${check ?? reasons[0]?.replace(/\d+/g, '#')} ${own}`
+  const check =
+    first && `${first.kind} ${first.name} ${first.location?.file}:${first.location?.line}`
+  return `${formatSubject(report)} ${check ?? reasons[0]?.replace(/\d+/g, '#')} ${own}`
 }
 
 export function formatRunStats(report: RunReport): string {

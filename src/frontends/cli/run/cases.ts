@@ -3,7 +3,6 @@
 
 import { statSync } from 'node:fs'
 import { unlessInvalid } from '../../../base/errors.ts'
-import type { EtcdVersion } from '../../../base/version.ts'
 import { IncludedFiles, readDocument } from '../../../harness/files/load-scenario.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import type { Extensions } from '../../../search/attempt.ts'
@@ -28,7 +27,6 @@ import type { PlannedRun } from './plan.ts'
 
 interface CaseSettings {
   readonly bugs: readonly string[]
-  readonly etcdVersion: EtcdVersion | undefined
   readonly search: CaseOptions | undefined
 }
 
@@ -76,7 +74,7 @@ export class JobCases {
     const path = unlessInvalid(() => resolveScenarioFile(file).path)
     if (path === undefined || !statSync(path).isFile()) return documentFromScenario(scenario)
     const { read, readBytes } = new IncludedFiles(path)
-    const { etcdVersion } = this.settings
+    const etcdVersion = scenario.isVersionOverridden && scenario.etcdVersion
     return documentFromText(readDocument(path), { file, read, readBytes, etcdVersion })
   }
 }

@@ -74,8 +74,7 @@ export class ResumeFile {
     const batches = plan.unsharded.map((batch) => this.toPlannedBatch(batch))
     const job = hash([batches, invalidFiles])
     const isOutdated = (earlier: PlanRecord): boolean =>
-      earlier.invalidFiles.length > 0 ||
-      earlier.batches.some((old) => batches.some((batch) => hasChanged(old, batch)))
+      earlier.invalidFiles.length > 0 || earlier.batches.some((old) => hasChanged(old, batches))
     const replaces = this.content.plans.filter(
       (earlier) => earlier.job !== job && isOutdated(earlier),
     )
@@ -141,8 +140,13 @@ export class ResumeFile {
 const hash = (value: unknown): string =>
   createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 16)
 
-const hasChanged = (old: PlannedBatch, batch: PlannedBatch): boolean =>
-  old.file === batch.file && old.bugs.join() === batch.bugs.join() && old.input !== batch.input
+/** A file with a list of versions has a batch for each. */
+function hasChanged(old: PlannedBatch, batches: readonly PlannedBatch[]): boolean {
+  const same = batches.filter(
+    ({ file, bugs }) => old.file === file && old.bugs.join() === bugs.join(),
+  )
+  return same.length > 0 && same.every(({ input }) => input !== old.input)
+}
 
 const runKey = (input: string, { seed, fault = 0 }: Pick<RunReport, 'seed' | 'fault'>): string =>
   `${input} ${fault} ${seed}`

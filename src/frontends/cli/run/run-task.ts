@@ -87,6 +87,7 @@ export function createBareReport(
     seed,
     bugs,
     etcdVersion,
+    ...(scenario.listedVersions && { etcdVersion: scenario.etcdVersion, isVersionListed: true }),
     ...(extensionArgs.length === 0 ? {} : { extensions }),
     ...(isStrictRun({ options: extensions, scenario }) && { isStrict: true }),
     fault,

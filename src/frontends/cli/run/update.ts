@@ -24,7 +24,9 @@ export async function updateExpectations(
 ): Promise<void> {
   if (env.CI !== undefined && !['', '0', 'false'].includes(env.CI)) throwUpdateInCi()
   for (const scenario of scenarios) {
-    const { file } = scenario
+    const { file, etcdVersion, listedVersions: [first = etcdVersion] = [] } = scenario
+    // The first version supplies the values. The run that follows checks them on the others.
+    if (etcdVersion !== first) continue
     // Built-in scenarios are never modified.
     if (file === null || pathKind(file) !== 'file') continue
     const seed = options.seed ?? scenario.seed
@@ -89,15 +91,20 @@ const UPDATABLE_KEYS = [
 
 /**
  * Replaces the values of failed expectations in a scenario's source with the actual values. Returns
- * the new source, the number of changes, and one note for each change or skipped expectation. Each
- * note starts with a line number.
+ * the new source, the number of changes, and one note for each change or skipped expectation. A
+ * note about the file's own expectation starts with its line number.
  */
 function applyActualValues(
   text: string,
-  { expectations }: Run,
+  { expectations: all, scenario }: Run,
 ): { readonly updated: string; readonly count: number; readonly notes: readonly string[] } {
   const document = parseDocument(text)
-  const notes: string[] = []
+  const expectations = all.filter(({ expectation }) => expectation.location?.file === scenario.file)
+  const notes = all.flatMap(({ holds, expectation: { location } }) =>
+    holds || !location || location.file === scenario.file
+      ? []
+      : ` not updated: the expectation at ${location.file}:${location.line} is inherited.`,
+  )
   // An item of `expect` with a list in `on` has become one expectation for each machine.
   const places = expectations.map(
     ({ expectation: { location } }) => `${location?.line}:${location?.column}`,

@@ -1,8 +1,9 @@
 import { isNotSimulated, type RunFailure } from '../../../harness/engine/failure.ts'
+import { formatLine } from '../../../harness/report/format-failures.ts'
 
 /** Names a failure in a few words. */
 export function formatFailureTitle({ kind, name, location }: RunFailure): string {
-  const where = location === null ? '' : ` on line ${location.line}`
+  const where = location === null ? '' : ` on line ${formatLine(location)}`
   switch (kind) {
     case 'expectation':
       if (name === 'expected-failure') return 'The expected failure does not occur'

@@ -8,6 +8,7 @@ import { type Observation, observeHistory } from './actual.ts'
 import { bindMachines } from './bind-machines.ts'
 import type { History } from './history.ts'
 import { formatLinearizability } from './linearizable.ts'
+import { findOutageFailure } from './outage.ts'
 import { evaluateStateAssertion, isObservable, observeState, valueOn } from './state.ts'
 import { matchesOutput } from './text.ts'
 
@@ -68,6 +69,8 @@ function holdsNow(assertion: CurrentAssertion, evaluation: Evaluation): boolean 
         ({ name, machines }) =>
           name === assertion.name && (assertion.on === null || machines.includes(assertion.on)),
       )
+    case 'outage':
+      return findOutageFailure(assertion, view) === undefined
     case 'linearizable':
       // An inconclusive check satisfies neither `linearizable: true` nor `linearizable: false`.
       return (
@@ -83,7 +86,7 @@ const findViolation = (name: string, { view, timing }: Evaluation): Violation | 
 
 /** Returns true if evaluating the assertion scans the whole trace. */
 export const needsWholeTrace = ({ kind }: Assertion): boolean =>
-  kind === 'diagnosed' || kind === 'linearizable'
+  kind === 'diagnosed' || kind === 'linearizable' || kind === 'outage'
 
 /**
  * Returns true if the assertion is evaluated only at the deadline. Either evaluating it is
@@ -156,6 +159,8 @@ export function observeAssertion(
       const values = { diagnosis: diagnoses.map(({ name }) => name) }
       return { actual: `etcdsim diagnosed ${found.join('; ')}`, values }
     }
+    case 'outage':
+      return findOutageFailure(assertion, view) ?? { actual: 'no outage was too long' }
     case 'linearizable': {
       const result = evaluation.linearizability()
       const linearizable = result.kind === 'unknown' ? 'unknown' : result.kind === 'linearizable'

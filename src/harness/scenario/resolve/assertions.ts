@@ -1,7 +1,9 @@
 import { isKeyRequest } from '../../../analysis/requests/outcome.ts'
+import { trafficNameOf } from '../../../analysis/requests/traffic.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import { isRequestAction } from '../../../world/actions/action-properties.ts'
 import { KILLED_EXIT_CODE } from '../../../world/actions/machines.ts'
+import { repetitionOf } from '../../../world/actions/repetition.ts'
 import { withoutTrigger } from '../../../world/actions/triggers.ts'
 import { listMachines } from '../../../world/pattern.ts'
 import { CONNECTION_FAILURES } from '../../../world/trace/event-schema.ts'
@@ -14,11 +16,13 @@ import {
   isMachineGroup,
   isMachineRole,
   type ResolveContext,
+  resolveDuration,
   validateHostName,
   validateMachineName,
 } from './context.ts'
 import { isValidRegExp, resolveEventPattern, validateExitCode } from './patterns.ts'
-import type { ResolvedStep } from './steps.ts'
+import { locateTargets } from './regions.ts'
+import { isDefaultName, type ResolvedStep } from './steps.ts'
 
 export const ASSERTION_KEYS = [
   'healthy',
@@ -52,6 +56,7 @@ export const QUALIFIER_KEYS: readonly (readonly [
   ['output', ['response']],
   ['value', ['response']],
   ['failure', ['response']],
+  ['max-outage', ['response']],
   ['count', ['event']],
   ['stale-reads', ['linearizable']],
 ]
@@ -136,11 +141,11 @@ function resolveMachineList(
   input: AssertionSource,
   key: 'leaders' | 'followers' | 'members' | 'registry',
 ) {
-  const names = input.shape[key] ?? []
-  for (const [index, name] of names.entries()) {
-    validateMachineName(input.context, [...input.path, key, index], name)
-  }
-  return names
+  const { context, path, shape } = input
+  return locateTargets(context, [...path, key], shape[key] ?? [], 'etcd').map(([at, name]) => {
+    validateMachineName(context, at, name)
+    return name
+  })
 }
 
 function resolveClusterAssertions(input: AssertionSource): readonly Assertion[] {
@@ -284,6 +289,25 @@ function resolveStoreAssertions(input: AssertionSource): readonly Assertion[] {
 
 const COMMAND_KEYS = ['exit-code', 'output'] as const
 const HTTP_KEYS = ['status', 'body', 'failure'] as const
+const RESULT_KEYS = ['value', ...HTTP_KEYS, ...COMMAND_KEYS] as const
+
+/** Resolves the `response` of a workload or a repeated write. */
+function resolveOutage(
+  { context, path, shape }: AssertionSource,
+  step: string,
+): readonly Assertion[] {
+  for (const key of RESULT_KEYS.filter((one) => shape[one] !== undefined)) {
+    const data = { key, name: step, subject: 'a step with many requests', known: ['max-outage'] }
+    context.errors.push(createIssue('SCENARIO_WRONG_SUBJECT', [...path, key], data, 'key'))
+  }
+  const { 'max-outage': max } = shape
+  if (max !== undefined)
+    return [{ kind: 'outage', step, maxUs: resolveDuration(context, [...path, 'max-outage'], max) }]
+  context.errors.push(
+    createIssue('SCENARIO_MISSING_KEY', path, { key: 'max-outage', example: '5s' }),
+  )
+  return []
+}
 
 function resolveResponseAssertions(
   input: AssertionSource,
@@ -293,10 +317,22 @@ function resolveResponseAssertions(
   const { response: id, status = null, failure = null } = shape
   if (id === undefined) return []
   const step = steps.find(({ response }) => response === id)?.step
+  const traffic = steps.flatMap((one) =>
+    one.step.actions.flatMap((action) => trafficNameOf(withoutTrigger(action)) ?? []),
+  )
+  // Without `max-outage`, the default name of a repeated step stands for its first request.
+  const isOneRequest =
+    step &&
+    shape['max-outage'] === undefined &&
+    (isDefaultName(id) || !step.actions.some((one) => repetitionOf(withoutTrigger(one))))
+  if (traffic.includes(id) && !isOneRequest) return resolveOutage(input, id)
   const requests = (step?.actions ?? []).map(withoutTrigger).filter(isRequestAction)
   const isCommand = requests.some(({ kind }) => kind === 'etcdctl')
   if (step === undefined) {
-    const data = { name: id, known: steps.flatMap(({ response }) => response ?? []) }
+    const data = {
+      name: id,
+      known: [...new Set([...steps.flatMap(({ response }) => response ?? []), ...traffic])],
+    }
     context.errors.push(createIssue('SCENARIO_UNKNOWN_RESPONSE', [...path, 'response'], data))
   } else if (requests.length > 0)
     validateResponseKeys(input, id, isCommand, requests.some(isKeyRequest))
@@ -347,7 +383,7 @@ function validateResponseKeys(
     ...(hasValue ? ['value'] : []),
     ...(isCommand ? COMMAND_KEYS : HTTP_KEYS),
   ]
-  for (const key of ['value', ...HTTP_KEYS, ...COMMAND_KEYS] as const) {
+  for (const key of [...RESULT_KEYS, 'max-outage'] as const) {
     if (shape[key] === undefined || known.includes(key)) continue
     const data = { key, name, subject, known }
     context.errors.push(createIssue('SCENARIO_WRONG_SUBJECT', [...path, key], data, 'key'))

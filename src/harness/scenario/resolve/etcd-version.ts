@@ -16,7 +16,7 @@ interface Source {
 }
 
 /**
- * Returns the scenario's `etcd-version`, or else the version on which its machines agree. An etcd
+ * Returns the first `etcd-version`, or else the version on which its machines agree. An etcd
  * that could have any version has the default, except beside 0.4 or Flatcar's image. An invalid
  * `etcd-version` counts as none, so that the rest can still be validated.
  */
@@ -25,7 +25,7 @@ export function resolveEtcdVersion(
   shape: ScenarioShape,
   readUserData: (text: string) => string,
 ): EtcdVersion {
-  const named = parseEtcdVersion(String(shape['etcd-version']))
+  const named = parseEtcdVersion(String([shape['etcd-version']].flat()[0]))
   if (named !== undefined) return named
   const implied = listSources(shape).flatMap(({ path, userData }) => {
     const setup = userData === undefined ? undefined : readSetup(readUserData(userData))

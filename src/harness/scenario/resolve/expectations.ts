@@ -10,9 +10,10 @@ import type {
   WrittenAssertions,
 } from '../schema.ts'
 import { formatFields } from '../serialize/assertions.ts'
-import { isStateAssertion } from '../timing.ts'
+import { deadlineOf, isStateAssertion } from '../timing.ts'
 import { type AssertionScope, resolveAssertions } from './assertions.ts'
 import { type ResolveContext, resolveDuration } from './context.ts'
+import { listTargets, withBootsBefore } from './regions.ts'
 import { validateSoundness } from './soundness.ts'
 
 export interface ExpectationScope extends AssertionScope {
@@ -33,8 +34,13 @@ export function resolveExpectations(
     const errorCount = context.errors.length
     const timing = resolveTiming(context, path, shape, scope)
     if (timing === undefined) return []
-    return splitByMachine(shape).map((single) => {
-      const assertions = resolveNestedAssertions(context, path, single, scope)
+    const steps = scope.steps.map(({ step }) => step)
+    const atDeadline = {
+      ...context,
+      machines: withBootsBefore(context.machines, steps, deadlineOf(timing)),
+    }
+    return splitByMachine(atDeadline, shape).map((single) => {
+      const assertions = resolveNestedAssertions(atDeadline, path, single, scope)
       const tolerance = resolveTolerance(context, path, shape, assertions)
       // Skip the soundness check after an error, because the timing and the assertions then contain
       // placeholders.
@@ -78,20 +84,26 @@ export function resolveTolerance(
 }
 
 /** Returns a copy of the assertions for each machine in `on`. */
-export function splitAssertions(fields: WrittenAssertions): readonly AssertionsShape[] {
+export function splitAssertions(
+  context: ResolveContext,
+  fields: WrittenAssertions,
+): readonly AssertionsShape[] {
   const { on: machines, ...others } = fields
   if (machines === undefined) return [others]
-  return [machines].flat().map((on) => ({ ...fields, on }))
+  return listTargets(context, machines, 'etcd').map((on) => ({ ...fields, on }))
 }
 
 /** Returns one expectation for each machine in `on`. */
-function splitByMachine(shape: ExpectationShape): readonly SingleExpectation[] {
+function splitByMachine(
+  context: ResolveContext,
+  shape: ExpectationShape,
+): readonly SingleExpectation[] {
   const key = shape.always === undefined ? 'never' : 'always'
   const inner = shape[key]
   const shapes =
     typeof inner === 'object'
-      ? splitAssertions(inner).map((one) => ({ ...shape, [key]: one }))
-      : splitAssertions(shape)
+      ? splitAssertions(context, inner).map((one) => ({ ...shape, [key]: one }))
+      : splitAssertions(context, shape)
   // The cast is safe: `on` stays unsplit only if it is next to `always` or `never`, where it is
   // reported as an error and not otherwise used.
   return shapes as readonly SingleExpectation[]

@@ -65,7 +65,10 @@ export function resolveMachines(
     const bootPath = isInherited
       ? ['cluster', 'boot-at', ...(hasBootTimeList(scenario) ? [index] : [])]
       : [...path, 'boot-at']
-    const machine = resolveMachine(context, path, shape, bootPath)
+    const hasOwnUserData =
+      index >= members.length || refinements[index]?.['user-data'] !== undefined
+    const userDataPath = [...(hasOwnUserData ? path : ['cluster']), 'user-data']
+    const machine = resolveMachine(context, path, shape, { bootPath, userDataPath })
     machines.set(shape.name, isBehindNat ? { ...machine, isBehindNat } : machine)
   }
   const all = withAppHosts(context, [...machines.values()], scenario.hosts ?? [])
@@ -134,7 +137,7 @@ function resolveMachine(
   context: ResolveContext,
   path: DocumentPath,
   shape: MachineShape,
-  bootPath: DocumentPath,
+  { bootPath, userDataPath }: Record<'bootPath' | 'userDataPath', DocumentPath>,
 ): MachineConfig {
   const machineId = shape['machine-id'] ?? machineIdOf(shape.name)
   // Duplicate machine IDs are allowed, because cloned VMs have them.
@@ -155,7 +158,7 @@ function resolveMachine(
     ...(shape.provider === undefined ? {} : { provider: shape.provider }),
     bare: shape.bare ?? false,
     ...(shape.etcd === undefined ? {} : { etcd: resolveEtcdService(shape.etcd) }),
-    ...resolveUserData(context, [...path, 'user-data'], shape['user-data']),
+    ...resolveUserData(context, userDataPath, shape['user-data']),
     ...(datasources.length === 0 ? {} : { datasources }),
   }
 }

@@ -36,7 +36,7 @@ function resolveProperty(
     context.errors.push(createIssue('SCENARIO_WRONG_TYPE', path, data))
     return undefined
   }
-  const assertions = splitAssertions(shape[kind] ?? {}).flatMap((fields) => {
+  const assertions = splitAssertions(context, shape[kind] ?? {}).flatMap((fields) => {
     validatePropertySoundness(context, [...path, kind], kind, fields)
     return resolveAssertions(context, [...path, kind], fields, scope)
   })

@@ -9,10 +9,8 @@
 import type { NarrationClause, NarrationStep, WhatIf } from '../../../analysis/render/narration.ts'
 import type { PicturePart } from '../../../analysis/render/picture-parts.ts'
 import { parseRfc3339 } from '../../../base/date.ts'
-import { tryParseJson } from '../../../base/json.ts'
 import { formatDuration, parseDuration } from '../../../base/text/duration.ts'
-import { decodeUtf8, encodeUtf8 } from '../../../base/text/utf8.ts'
-import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../../base/version.ts'
+import { parseEtcdVersion } from '../../../base/version.ts'
 import type { Action } from '../../../world/actions/action.ts'
 import { isFault } from '../../../world/actions/action-properties.ts'
 import { DEFAULT_NETWORK, latestBootOf, type NetworkConfig } from '../../../world/config.ts'
@@ -23,19 +21,14 @@ import {
   type ScenarioIssue,
   type SourceLocation,
 } from '../errors/issues.ts'
-import { readIncludedFile } from '../included-file.ts'
+import { bytesReaderOf, type FileReader } from '../included-file.ts'
 import { resolveLimits } from '../limits.ts'
 import { findStartablePrograms, warnOfUnknownPrograms } from '../programs.ts'
 import type { Scenario, ScenarioStep } from '../scenario.ts'
 import { DEFAULT_SEED } from '../scenario.ts'
-import {
-  type ClauseShape,
-  type ClusterOptions,
-  type ScenarioShape,
-  type StepShape,
-  stepSchema,
-} from '../schema.ts'
+import type { ClauseShape, ClusterOptions, ScenarioShape } from '../schema.ts'
 import { resolveFirewallRule } from '../steps/firewall-rule.ts'
+import { readStepsFile } from '../steps-file.ts'
 import { lastActionAt } from '../timing.ts'
 import { resolveUserData } from '../user-data.ts'
 import { Vocabulary } from '../vocabulary.ts'
@@ -49,6 +42,7 @@ import {
 import {
   createRoleScope,
   isMachineRole,
+  locateNames,
   type RegistryNames,
   type ResolveContext,
   resolveDuration,
@@ -69,10 +63,8 @@ import { resolveTrigger } from './triggers.ts'
 /** The date of the CoreOS discovery documents that the built-in scenarios follow. */
 const DEFAULT_START = '2014-08-10T00:00:00Z'
 
-export interface ResolveOptions {
+export interface ResolveOptions extends FileReader {
   readonly file: string | null
-  readonly read: (path: string) => string | undefined
-  readonly readBytes?: (path: string) => string | undefined
   readonly locate: (path: DocumentPath) => SourceLocation | null
   readonly known: RegistryNames
 }
@@ -91,10 +83,10 @@ export function resolveScenario(
   const errors: ScenarioIssue[] = []
   const warnings: ScenarioIssue[] = []
   const { known, locate, read } = options
-  const readBytes = options.readBytes ?? ((path) => tryEncode(read(path)))
+  const readBytes = bytesReaderOf(options)
   const stepShapes = [
     ...(shape.steps ?? []),
-    ...readStepsFile({ errors, readBytes }, shape['steps-file']),
+    ...readStepsFile({ errors, read, readBytes }, shape['steps-file']),
   ]
   const withAllSteps = { ...shape, steps: stepShapes }
   const etcdVersion = resolveEtcdVersion(errors, withAllSteps, (text) => peekUserData(read, text))
@@ -155,7 +147,7 @@ export function resolveScenario(
   }))
   validateSchedule(context, endsAt, { steps: steps.map(({ step }) => step), shape })
   const actions = steps.flatMap(({ step }) => step.actions)
-  warnIfNeverBooted(context, shape, actions)
+  warnIfNeverBooted(context, shape, actions, members.slice(cluster?.size))
   if (shape.discovery !== undefined && errors.length === 0) validateDiscoveryUse(context, actions)
   const programs = findStartablePrograms([...machines.values()], actions)
   warnOfUnknownPrograms(context, stepShapes, programs)
@@ -215,7 +207,7 @@ export function resolveScenario(
  * Removes duplicate issues. The machines of `cluster` share their settings, so each of them reports
  * the same errors.
  */
-const withoutRepeats = (issues: readonly ScenarioIssue[]): readonly ScenarioIssue[] => [
+export const withoutRepeats = (issues: readonly ScenarioIssue[]): readonly ScenarioIssue[] => [
   ...new Map(issues.map((issue) => [`${issue.path.join()} ${issue.message}`, issue])).values(),
 ]
 
@@ -230,6 +222,7 @@ function warnIfNeverBooted(
   { machines, warnings }: ResolveContext,
   shape: ScenarioShape,
   actions: readonly Action[],
+  spares: readonly { readonly name: string }[],
 ): void {
   const booted = new Set(
     actions.flatMap((action) =>
@@ -240,8 +233,9 @@ function warnIfNeverBooted(
   )
   for (const { name, bare, bootAt } of machines.values()) {
     const path = findMachinePath(shape, name)
-    // The spares of `cluster` may be meant for steps that a test applies later.
-    if (bare || bootAt !== null || booted.has(name) || path[0] === 'cluster') continue
+    // The spares of `cluster` may be meant for a test's steps, or for another scenario with this base.
+    const isSpare = path[0] === 'cluster' || spares.some((spare) => spare.name === name)
+    if (bare || bootAt !== null || booted.has(name) || isSpare) continue
     warnings.push({
       ...createIssue('SCENARIO_NEVER_BOOTED', path, { name }),
       severity: 'warning',
@@ -249,20 +243,19 @@ function warnIfNeverBooted(
   }
 }
 
-const tryEncode = (text: string | undefined): string | undefined =>
-  text === undefined ? undefined : encodeUtf8(text)
-
 function baseName(file: string): string {
   const base = file.slice(Math.max(file.lastIndexOf('/'), file.lastIndexOf('\\')) + 1)
   return base.replace(/\.ya?ml$/i, '')
 }
 
 function validateVersionAndSeed(context: ResolveContext, shape: ScenarioShape): void {
-  const text = String(shape['etcd-version'] ?? DEFAULT_ETCD_VERSION)
-  const path: DocumentPath = ['etcd-version']
-  if (parseEtcdVersion(text) === undefined)
-    context.errors.push(createIssue('SCENARIO_BAD_ETCD_VERSION', path, { text }))
-  warnIfOtherRelease(context, path, text)
+  const written = shape['etcd-version'] ?? []
+  const texts = Array.isArray(written) ? written.map(String) : String(written)
+  for (const [path, text] of locateNames(['etcd-version'], texts)) {
+    if (parseEtcdVersion(text) === undefined)
+      context.errors.push(createIssue('SCENARIO_BAD_ETCD_VERSION', path, { text }))
+    warnIfOtherRelease(context, path, text)
+  }
   if (shape.seed === '') context.errors.push(createIssue('SCENARIO_EMPTY_SEED', ['seed'], {}))
 }
 
@@ -460,29 +453,4 @@ function validateSchedule(context: ResolveContext, endsAt: number, schedule: Sch
     if (workload !== undefined && step.check !== undefined && step.at <= endsAt)
       validateTime(['steps', index, 'workload', 'for'], step.at + workload.lengthUs)
   }
-}
-
-/**
- * Reads a steps file with one JSON object per line. Recorded sessions have too many steps to parse
- * quickly as YAML. Only the first invalid line is reported.
- */
-function readStepsFile(
-  context: Pick<ResolveContext, 'errors' | 'readBytes'>,
-  file: string | undefined,
-): readonly StepShape[] {
-  if (file === undefined) return []
-  const path: DocumentPath = ['steps-file']
-  const bytes = readIncludedFile(context, path, file, context.readBytes) ?? ''
-  const steps: StepShape[] = []
-  for (const [index, line] of decodeUtf8(bytes).split('\n').entries()) {
-    if (line === '') continue
-    const step = stepSchema.safeParse(tryParseJson(line))
-    if (!step.success) {
-      const data = { path: file, line: index + 1 }
-      context.errors.push(createIssue('SCENARIO_BAD_STEP_LINE', path, data))
-      return steps
-    }
-    steps.push(step.data)
-  }
-  return steps
 }

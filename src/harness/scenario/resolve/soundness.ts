@@ -64,7 +64,9 @@ function validateWindow(
   }
   if ((timing.from ?? 0) === 0) return
   const ignoresStart = (assertion: Assertion): boolean =>
-    assertion.kind === 'diagnosed' || assertion.kind === 'linearizable'
+    assertion.kind === 'diagnosed' ||
+    assertion.kind === 'linearizable' ||
+    assertion.kind === 'outage'
   const countsEvents = (assertion: Assertion): boolean =>
     isHistoryAssertion(assertion) || 'invariant' in assertion
   if (assertions.some(ignoresStart) || (timing.kind === 'at' && !assertions.some(countsEvents))) {
@@ -197,6 +199,8 @@ function suggestInsteadOfNever(assertion: Assertion): string | undefined {
       return `always: ${assertion.invariant}`
     case 'linearizable':
       return `at: TIME, linearizable: ${!assertion.expected}`
+    case 'outage':
+      return `at: TIME, response: ${assertion.step}, max-outage: DURATION`
     case 'event':
       return assertion.count === 0 ? 'never: { event: ... }' : undefined
     default:

@@ -1,3 +1,4 @@
+import { isWrite } from '../../../analysis/requests/traffic.ts'
 import type { SetView } from '../../../base/layered-set.ts'
 import { NEVER, type SimTime } from '../../../base/time.ts'
 import { capabilitiesOf } from '../../../base/version.ts'
@@ -30,6 +31,7 @@ import {
 } from './context.ts'
 import { isFreeName } from './machines.ts'
 import { explainNoEffect } from './no-effect.ts'
+import { hasLateMachines, withBootsBefore } from './regions.ts'
 
 export interface ResolvedStep {
   readonly step: ScenarioStep
@@ -91,13 +93,17 @@ export function resolveSteps(
   validateDiskRestores(context, steps)
   validateV2Steps(context, shapes, actionsByStep.flat())
   const addressChanges = findAddressChanges(steps)
-  if (addressChanges.length === 0) return resolved
-  // Resolve the steps again, each with the addresses that the machines have at its time.
+  if (addressChanges.length === 0 && !hasLateMachines(context.machines)) return resolved
+  // Resolve the steps again, each with the machines and addresses of its time.
   return resolved.map((original, index) => {
     const { step, name = `step-${index + 1}` } = original
     const shape = shapes[index]
     if (shape === undefined) return original
-    const machines = applyAddressChanges(context.machines, addressChanges, step.at)
+    const machines = applyAddressChanges(
+      withBootsBefore(context.machines, steps, step.at),
+      addressChanges,
+      step.at,
+    )
     const contextAtStep: ResolveContext = { ...context, machines, errors: [], warnings: [] }
     const actions = resolveStepActions(contextAtStep, ['steps', index], shape, name)
     return { ...original, step: { ...step, actions } }
@@ -275,7 +281,7 @@ function withStepName(action: Action, stepName: string | undefined): Action {
   return stepName === undefined ? action : { ...action, stepName }
 }
 
-const isDefaultName = (name: string): boolean => /^step-\d+$/.test(name)
+export const isDefaultName = (name: string): boolean => /^step-\d+$/.test(name)
 
 /** Adds `repeat` and `every` to the request of a step. */
 function withRepetition(
@@ -297,7 +303,11 @@ function withRepetition(
   if (actions.length > 0 && !actions.some(isRequestAction))
     errors.push(createIssue('SCENARIO_UNUSED_REPEAT', [...path, 'repeat'], {}, 'key'))
   // A saved scenario spells out default names, because they are part of the trace.
-  else if (as !== undefined && !isDefaultName(as))
+  else if (
+    as !== undefined &&
+    !isDefaultName(as) &&
+    !actions.filter(isRequestAction).every(isWrite)
+  )
     errors.push(createIssue('SCENARIO_NAMED_REPEAT', [...path, 'as'], {}, 'key'))
   const everyUs = resolveDuration(context, [...path, 'every'], every)
   return actions.map((action) =>

@@ -95,6 +95,8 @@ function serializeAssertion(assertion: Assertion, fields: AssertionsInput): Asse
         ...(output === null ? {} : { output }),
       }
     }
+    case 'outage':
+      return { response: assertion.step, 'max-outage': formatDuration(assertion.maxUs) }
     case 'store':
       return { store: { ...fields.store, [assertion.key]: assertion.value }, ...onField(assertion) }
     case 'violated':

@@ -1,5 +1,6 @@
 import type { Action } from '../../../world/actions/action.ts'
-import { locateNames, validateHostName } from '../resolve/context.ts'
+import { validateHostName } from '../resolve/context.ts'
+import { locateTargets } from '../resolve/regions.ts'
 import { machineNamesSchema } from '../schema-primitives.ts'
 import { defineFaultStep, defineInstantStep, type StepContext } from './define-step.ts'
 
@@ -10,7 +11,7 @@ const hostStep = <K extends 'reset-connections' | 'half-open' | 'idle-drop'>(
 ) => ({
   schema: machineNamesSchema.describe(description),
   resolve: ({ context, path }: StepContext, names: string | readonly string[]) =>
-    locateNames(path, names).map(([at, host]): Action => {
+    locateTargets(context, path, names).map(([at, host]): Action => {
       validateHostName(context, at, host)
       return { kind, host }
     }),

@@ -7,13 +7,13 @@ import type { MachineConfig } from '../../../world/config.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { createIssue, type DocumentPath } from '../errors/issues.ts'
 import {
-  locateNames,
   type Names,
   type ResolveContext,
   validateHostName,
   validateMachineName,
   validateServiceHost,
 } from '../resolve/context.ts'
+import { locateTargets, type Targets } from '../resolve/regions.ts'
 import type { CompanionFiles } from '../serialize/companion-files.ts'
 
 export type ActionOfKind<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
@@ -67,6 +67,20 @@ export const defineFaultStep = <S extends z.ZodType, I extends Fault>(
 /** Defines a shorthand step type, whose action is serialized as another type. */
 export const defineShorthandStep = <S extends z.ZodType>(definition: StepResolver<S>) => definition
 
+/** The machines of a region on which an action can act. Default: those that run etcd. */
+const REGION_TARGETS: { readonly [K in Action['kind']]?: Targets } = {
+  boot: 'booted',
+  reboot: 'booted',
+  stop: 'booted',
+  crash: 'booted',
+  pause: 'booted',
+  resume: 'booted',
+  'clock-skew': 'booted',
+  join: 'spare',
+  start: 'bare',
+  respawn: 'bare',
+}
+
 /**
  * Validates one name or a list of names, and creates an action for each. A name may be that of a host
  * of the discovery service, if the action applies to such a host. A host of clients cannot be a member.
@@ -76,7 +90,8 @@ export function forEachMachine(
   names: Names,
   createAction: (machine: string) => Action,
 ): readonly Action[] {
-  return locateNames(path, names).map(([at, name]) => {
+  const targets = REGION_TARGETS[createAction('').kind] ?? 'etcd'
+  return locateTargets(context, path, names, targets).map(([at, name]) => {
     const action = createAction(name)
     const changesSettings = 'change' in action
     if (isMemberChange(action) && context.machines.get(name)?.isAppHost)
@@ -102,7 +117,7 @@ export function resolveHosts(
   names: Names,
   extraNames: string[] = [],
 ): readonly string[] {
-  return locateNames([...path, key], names).map(([at, host]) => {
+  return locateTargets(context, [...path, key], names).map(([at, host]) => {
     validateHostName(context, at, host, extraNames)
     return host
   })

@@ -19,6 +19,7 @@ import {
   validateMachineName,
   validateServiceHost,
 } from '../resolve/context.ts'
+import { listTargets } from '../resolve/regions.ts'
 import {
   durationSchema,
   envSchema,
@@ -50,7 +51,7 @@ const machineStep = <K extends SimpleMachineStep>(kind: K, description: string) 
   serialize: ({ machine }: { readonly kind: K; readonly machine: string }) => machine,
 })
 
-const targetMachines = oneOrMoreNamesSchema.describe('Machines, roles or aliases.')
+const targetMachines = oneOrMoreNamesSchema.describe('Machines, regions, roles or aliases.')
 
 const programField = stringSchema.optional().describe('The name of the program. Default: etcd.')
 
@@ -170,7 +171,9 @@ function resolveMachineChange({ context, path }: StepContext, input: BootShape):
   const publicIpv4 = address('public-ipv4')
   const { userData } = resolveUserData(context, [...path, 'user-data'], input['user-data'])
   const { etcd, flags } = input
-  const declared = [input.machine].flat().flatMap((name) => context.machines.get(name) ?? [])
+  const declared = listTargets(context, input.machine, 'booted').flatMap(
+    (name) => context.machines.get(name) ?? [],
+  )
   const machine = declared.find((config) => config.etcd === undefined)?.name
   if (etcd !== undefined && machine !== undefined) {
     context.errors.push(

@@ -5,11 +5,11 @@ import type { Micros } from '../../../base/time.ts'
 import { createIssue } from '../errors/issues.ts'
 import {
   discoveryHostNames,
-  locateNames,
   resolveDuration,
   resolveRate,
   validateHostName,
 } from '../resolve/context.ts'
+import { listTargets, locateTargets } from '../resolve/regions.ts'
 import {
   durationSchema,
   firewallRuleFields,
@@ -50,17 +50,17 @@ function formatRate(perMillion: number): string {
   return `${Math.floor(perMillion / 10_000)}.${fraction}%`
 }
 
-function validateGroups(step: StepContext, groups: readonly (readonly string[])[]): void {
+function resolveGroups(step: StepContext, groups: readonly (readonly string[])[]): string[][] {
   const seen = new Set<string>()
-  for (const [side, group] of groups.entries()) {
-    for (const [index, name] of group.entries()) {
-      const path = [...step.path, side, index]
+  return groups.map((group, side) =>
+    locateTargets(step.context, [...step.path, side], group).map(([path, name]) => {
       validateHostName(step.context, path, name)
       if (seen.has(name))
         step.context.errors.push(createIssue('SCENARIO_DUPLICATE_PARTITION_HOST', path, { name }))
       seen.add(name)
-    }
-  }
+      return name
+    }),
+  )
 }
 
 function resolveIsolate(
@@ -68,8 +68,8 @@ function resolveIsolate(
   input: string | readonly string[],
 ): ActionOfKind<'partition'> {
   const { context, path } = step
-  const isolated = [input].flat()
-  for (const [at, name] of locateNames(path, input)) validateHostName(context, at, name)
+  const isolated = listTargets(context, input)
+  for (const [at, name] of locateTargets(context, path, input)) validateHostName(context, at, name)
   const hosts = [...context.machines.keys(), ...discoveryHostNames(context)]
   const others = hosts.filter((name) => !isolated.includes(name))
   return { kind: 'partition', groups: [isolated, others] }
@@ -132,10 +132,7 @@ export const NETWORK_STEPS = {
       .describe(
         'Drops all packets between the groups, in both directions. A host that is in no group keeps all its links.',
       ),
-    resolve(step, groups) {
-      validateGroups(step, groups)
-      return { kind: 'partition', groups }
-    },
+    resolve: (step, groups) => ({ kind: 'partition', groups: resolveGroups(step, groups) }),
     serialize: ({ groups }: ActionOfKind<'partition'>) => groups.map((group) => [...group]),
   }),
   isolate: {

@@ -7,6 +7,7 @@ import { WORKLOAD_FEATURES } from '../../../etcd/workload/config.ts'
 import { addressOf, type MachineConfig } from '../../../world/config.ts'
 import { createIssue } from '../errors/issues.ts'
 import { resolveDuration, validateMachineName } from '../resolve/context.ts'
+import { listTargets, locateTargets } from '../resolve/regions.ts'
 import { durationSchema, machineNameSchema, oneOrMoreNamesSchema } from '../schema-primitives.ts'
 import {
   type ActionOfKind,
@@ -125,10 +126,12 @@ function resolveWorkload(
     (name) => !joiners.some(({ machine }) => machine === name),
   )
   // A workload that changes the membership keeps fixed endpoints, so that it also tests removed members.
-  const to = input.to ?? (input.mix?.membership ? others : [])
+  const written = input.to ?? (input.mix?.membership ? others : [])
   const plain = { ...context, roles: null }
-  for (const [index, machine] of to.entries())
-    validateMachineName(plain, [...path, 'to', index], machine)
+  const to = locateTargets(context, [...path, 'to'], written, 'etcd').map(([at, machine]) => {
+    validateMachineName(plain, at, machine)
+    return machine
+  })
   for (const [index, { machine }] of joiners.entries())
     validateMachineName(plain, [...path, 'joiners', index, 'machine'], machine)
   const mix = input.mix ?? defaultMixOf(etcdVersion)
@@ -185,7 +188,7 @@ function serializeWorkload(
 /** An audit is a workload without clients. */
 function resolveAudit(step: StepContext, input: z.output<typeof audit>): ActionOfKind<'workload'> {
   const { to, ttl, ...fields } = input === true ? {} : input
-  const machines = to === undefined ? undefined : [to].flat()
+  const machines = to === undefined ? undefined : listTargets(step.context, to, 'etcd')
   return {
     ...resolveWorkload(step, { ...fields, to: machines, for: '0s', clients: 0 }),
     ...(machines && { auditedMachines: machines }),

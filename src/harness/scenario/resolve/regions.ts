@@ -1,0 +1,71 @@
+// The name of a region in a list of machines. It is replaced when the scenario is read, so a run, a
+// trace and a saved scenario know only machines.
+
+import type { SimTime } from '../../../base/time.ts'
+import { withoutTrigger } from '../../../world/actions/triggers.ts'
+import type { MachineConfig } from '../../../world/config.ts'
+import type { DocumentPath } from '../errors/issues.ts'
+import type { ScenarioStep } from '../scenario.ts'
+import { locateNames, type Names, RESERVED_NAMES, type ResolveContext } from './context.ts'
+
+/** Which machines of a region a step or an assertion applies to. */
+const TARGETS = {
+  all: () => true,
+  booted: ({ bare, bootAt }: MachineConfig) => bare || bootAt !== null,
+  etcd: ({ bare, bootAt }: MachineConfig) => !bare && bootAt !== null,
+  spare: ({ bare, bootAt }: MachineConfig) => !bare && bootAt === null,
+  bare: ({ bare }: MachineConfig) => bare,
+}
+
+export type Targets = keyof typeof TARGETS
+
+/**
+ * Returns each name with its location, and the machines of a region in place of its name. If none of
+ * them is a target, all are returned, so that the step fails instead of doing nothing.
+ */
+export function locateTargets(
+  { machines, roles }: ResolveContext,
+  path: DocumentPath,
+  names: Names,
+  targets: Targets = 'all',
+): ReturnType<typeof locateNames> {
+  const written = new Set([names].flat())
+  return locateNames(path, names).flatMap(([at, name]) => {
+    if (machines.has(name) || RESERVED_NAMES.has(name) || roles?.aliases.has(name))
+      return [[at, name] as const]
+    const inRegion = [...machines.values()].filter(({ region }) => region === name)
+    if (inRegion.length === 0) return [[at, name] as const]
+    const chosen = inRegion.some(TARGETS[targets]) ? inRegion.filter(TARGETS[targets]) : inRegion
+    return chosen.filter((one) => !written.has(one.name)).map((one) => [at, one.name] as const)
+  })
+}
+
+/** Like `locateTargets`, without the locations. */
+export const listTargets = (context: ResolveContext, names: Names, targets?: Targets): string[] =>
+  locateTargets(context, [], names, targets).map(([, name]) => name)
+
+/** Returns true if the targets in a region can depend on the time. */
+export const hasLateMachines = (machines: ResolveContext['machines']): boolean =>
+  [...machines.values()].some(
+    ({ region, bare, bootAt }) => region !== undefined && !bare && bootAt !== 0,
+  )
+
+/** Returns the machines with a `bootAt` of null for exactly those that nothing boots before a time. */
+export function withBootsBefore(
+  machines: ResolveContext['machines'],
+  steps: readonly ScenarioStep[],
+  time: SimTime,
+): ResolveContext['machines'] {
+  if (!hasLateMachines(machines)) return machines
+  const booted = steps
+    .flatMap(({ at, actions }) => (at < time ? actions.map(withoutTrigger) : []))
+    .flatMap((one) =>
+      one.kind === 'boot' || one.kind === 'reboot' || one.kind === 'join' ? one.machine : [],
+    )
+  return new Map(
+    [...machines].map(([name, config]) => {
+      const isBooted = booted.includes(name) || (config.bootAt ?? Infinity) <= time
+      return [name, { ...config, bootAt: isBooted ? (config.bootAt ?? 0) : null }]
+    }),
+  )
+}
