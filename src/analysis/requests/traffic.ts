@@ -3,7 +3,7 @@
 
 import { partitionPoint } from '../../base/sorted.ts'
 import type { Micros, SimTime } from '../../base/time.ts'
-import { type Route, routeOf } from '../../etcd/api/route.ts'
+import { routeOf } from '../../etcd/api/route.ts'
 import type { MessageInit } from '../../etcd/api/schema.ts'
 import { REFUSAL_CODES } from '../../etcd/client/conclusion.ts'
 import { parseBody } from '../../etcd/client/read-call.ts'
@@ -12,7 +12,7 @@ import type { Action } from '../../world/actions/action.ts'
 import { isRequestAction, type RequestAction } from '../../world/actions/action-properties.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
 import { concludeRequest } from './conclusion.ts'
-import { type RequestOutcome, updateOutcomes } from './outcome.ts'
+import { keysRouteOf, type RequestOutcome, updateOutcomes } from './outcome.ts'
 
 /** The requests of one step. The final audit of a workload is not among them. */
 export interface Traffic {
@@ -108,14 +108,15 @@ function isUnserved(outcome: RequestOutcome): boolean {
   if (conclusion === null || conclusion.kind === 'succeeded') return false
   const { action, grpc, status } = outcome
   if (action.kind === 'etcdctl') return true
-  if (conclusion.kind === 'unknown')
-    return !(conclusion.timeout === 'client' && mayWait(routeOf(action)))
-  // A workload sends invalid requests on purpose.
-  return grpc?.error ? !REFUSAL_CODES.has(grpc.error.code) : status === null || status >= 500
+  const route = routeOf(action)
+  const isConcurrency = route.kind === 'rpc' && /^v3(lock|election)pb/.test(route.rpc)
+  // A watch, a lock or a campaign waits for another client, so it also times out in a healthy cluster.
+  if (conclusion.kind === 'unknown' && conclusion.timeout === 'client')
+    return !isConcurrency && keysRouteOf(action)?.operation !== 'watch'
+  if (grpc?.error === undefined)
+    return status === null || status >= 500 || conclusion.kind === 'unknown'
+  // A workload sends invalid requests on purpose. Locks and elections refuse them with the code Unknown.
+  const { code } = grpc.error
+  const isTimeout = conclusion.kind === 'unknown' && conclusion.timeout !== null
+  return !REFUSAL_CODES.has(code) && !(isConcurrency && code === 2 && !isTimeout)
 }
-
-/** Returns true for a request that waits for another client, and so may time out in a healthy cluster. */
-const mayWait = (route: Route): boolean =>
-  route.kind === 'keys'
-    ? route.operation === 'watch'
-    : route.kind === 'rpc' && /\/(Lock|Campaign|Observe)$/.test(route.rpc)

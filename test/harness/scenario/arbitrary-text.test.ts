@@ -94,10 +94,10 @@ longTest('parses or cleanly rejects a scenario with one value replaced by arbitr
   )
 })
 
-test('the JSON Schema lists the required top-level keys and forbids unknown ones', () => {
+test('the JSON Schema forbids unknown keys, and requires none, so that a base is valid', () => {
+  expect(scenarioJsonSchema()).not.toHaveProperty('required')
   expect(scenarioJsonSchema()).toMatchObject({
     type: 'object',
     additionalProperties: false,
-    required: ['duration'],
   })
 })

@@ -8,6 +8,7 @@ import type {
 import { formatLink } from '../../playground/link.ts'
 import { listReportRows } from '../../playground/report/page-report.ts'
 import { embedInPage, readCustomScenario, readPage } from '../playground-page.ts'
+import { withoutBases } from '../without-bases.ts'
 import {
   formatEarlyStop,
   formatVersions,
@@ -114,7 +115,9 @@ function readSource({ file, etcdVersion }: RunReport): Source | null {
   if (parseFuzzName(file) !== undefined) return {}
   const source = unlessInvalid(() => readCustomScenario(file, etcdVersion))
   // Use the file path as the name, because scenarios in different directories can have the same name.
-  return source === undefined ? null : { ...source, custom: { ...source.custom, name: file } }
+  return source === undefined
+    ? null
+    : { ...source, custom: { ...withoutBases(source.custom), name: file } }
 }
 
 /** @throws {SimError} CLI_PLAYGROUND_NOT_BUILT. */

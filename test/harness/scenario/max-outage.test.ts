@@ -1,0 +1,95 @@
+import { expect, test } from 'vitest'
+import { simulate } from '../../../src/frontends/testing/testing.ts'
+import { parseScenario } from '../../../src/harness/scenario/parse.ts'
+import { runScenario } from '../../../src/index.ts'
+import { longTest } from '../../support/long-suite.ts'
+import { roundTrip, withoutSourceInfo } from './round-trip.ts'
+
+const WORKLOAD = 'workload: { for: 6s, clients: 1 }'
+const PUTS = 'put: { key: a, value: b }, repeat: 12, every: 500ms'
+const CRASH = '{ at: 4s, crash: m1, duration: 1s }'
+
+const parse = (step: string, expectation: string, fault = '', version = '3.6') =>
+  parseScenario(
+    `etcd-version: "${version}"
+cluster: 1
+steps: [{ at: 3s, ${step}, as: load }, ${fault}]
+expect: [{ ${expectation} }]
+duration: 20s`,
+    { file: 'a.yaml', read: () => undefined },
+  )
+
+const bound = (max: string, at = '20s') => `at: ${at}, response: load, max-outage: ${max}`
+
+function reasonsOf(...args: Parameters<typeof parse>): string {
+  const { verdict } = runScenario(parse(...args))
+  return verdict.kind === 'passed' ? '' : verdict.reasons.join('\n')
+}
+
+for (const step of [WORKLOAD, PUTS]) {
+  longTest(`${step} tolerates failed requests within the bound, and fails beyond it`, () => {
+    expect(reasonsOf(step, bound('5s'), CRASH)).toBe('')
+    expect(reasonsOf(step, bound('1s'), CRASH)).toMatch(
+      /^[^\n]*"load" had an outage of [\d.]+s, from [45][\d.]*s to [6-9][\d.]*s, longer than 1s; \d+ of \d+ requests failed\.$/,
+    )
+  })
+
+  test(`the bound of ${step} survives in a saved scenario`, () => {
+    const scenario = parse(step, bound('2s'))
+
+    expect(withoutSourceInfo(roundTrip(scenario))).toEqual(withoutSourceInfo(scenario))
+  })
+}
+
+longTest('an outage that never ends lasts to the end of the step', () => {
+  expect(reasonsOf(WORKLOAD, bound('1s'), '{ at: 5s, crash: m1, duration: 5s }')).toMatch(
+    /from [45][\d.]*s to 9s/,
+  )
+})
+
+longTest('does not pass while the step goes on, or without an acknowledged write', () => {
+  const off = '{ at: 2.9s, crash: m1, duration: 13s }'
+
+  expect(reasonsOf(WORKLOAD, bound('5s', '6s'))).toContain('had not ended')
+  expect(reasonsOf(PUTS, bound('5s', '6s'))).toContain('had not ended')
+  expect(reasonsOf(PUTS, bound('1m'), off)).toContain('no write of "load" was acknowledged')
+  expect(reasonsOf('workload: { for: 2s, mix: { watch: 1 } }', bound('5s'))).toContain('no write')
+})
+
+longTest('a named repeated write still fails on a failed request if nothing bounds it', () => {
+  const off = '{ at: 4s, crash: m1, duration: 7s }'
+
+  expect(reasonsOf(PUTS, 'at: 20s, leader: any', off)).toContain('A step failed (request')
+})
+
+longTest('the failure of a repeated v2 write says that it stays on one member', () => {
+  expect(reasonsOf(PUTS.replace('a,', '/a,'), bound('500ms'), CRASH, '0.4')).toContain(
+    'stays on one member',
+  )
+})
+
+longTest("a test's body can assert it", async () => {
+  const assertBound = (max: string) =>
+    simulate(1, {}, async (world) => {
+      await world.apply({ workload: { for: '1s' }, as: 'load' })
+      await world.eventually({ event: { kind: 'workload.finished' } })
+      world.assert({ response: 'load', 'max-outage': max })
+    })
+
+  await assertBound('1s')
+  await expect(assertBound('1us')).rejects.toThrow('had an outage')
+})
+
+test.each([
+  [WORKLOAD, 'at: 20s, response: load', 'Missing key "max-outage"'],
+  [PUTS, 'at: 20s, response: load', 'Missing key "max-outage"'],
+  [PUTS, `${bound('1s')}, value: b`, '"value" does not apply'],
+  ['put: { key: a, value: b }', bound('1s'), '"max-outage" does not apply'],
+  ['get: { key: a }, repeat: 2, every: 1s', bound('1s'), 'SCENARIO_NAMED_REPEAT'],
+  [WORKLOAD, 'at: 20s, healthy: true, max-outage: 1s', 'only applies together with "response"'],
+  [WORKLOAD, `${bound('1s')}, since: 5s`, 'SCENARIO_UNUSED_START'],
+  [WORKLOAD, 'never: { response: load, max-outage: 1s }', 'SCENARIO_DOUBLE_NEGATIVE'],
+  [WORKLOAD, 'always: { response: load, max-outage: 1s }', 'SCENARIO_ALWAYS_WITH_EVENT'],
+])('rejects %s with %s', (step, expectation, message) => {
+  expect(() => parse(step, expectation)).toThrow(message)
+})
