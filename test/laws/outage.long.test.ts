@@ -74,7 +74,7 @@ test('the longest outage is that of the trace, and decides max-outage', () => {
     fc.property(settings, (given) => {
       const first = run(given, 60_000_000)
       const { requests, longest } = readTrace(first, given.isWorkload)
-      const traffic = assertDefined(listTraffic(first)[0], 'the step is measured')
+      const traffic = assertDefined(listTraffic(first, first.scenario)[0], 'the step is measured')
       const { from, to } = assertDefined(traffic.longestOutage ?? undefined, 'it has written')
 
       expect([traffic.requests, to - from]).toEqual([requests, longest])
@@ -94,7 +94,8 @@ test.each([
   const steps = [{ at: '8s', workload: { for: '20s', mix } }]
   const input = { 'etcd-version': version, cluster: 3, steps, duration: '35s' }
 
-  const [traffic] = listTraffic(runScenario(scenario(input)))
+  const healthy = runScenario(scenario(input))
+  const [traffic] = listTraffic(healthy, healthy.scenario)
 
   expect(traffic?.failed).toBe(0)
   expect(traffic?.requests).toBeGreaterThan(100)

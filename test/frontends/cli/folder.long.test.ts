@@ -212,3 +212,12 @@ test('the library inherits the duration and the expectations of a base', async (
     ),
   ).rejects.toThrow("Extend its file instead: { extends: '")
 })
+
+test('the clients that a search adds are not reported as a workload of the scenario', async () => {
+  const at = createFolder({ 'a.yaml': 'cluster: 3\nduration: 20s\n' })
+
+  const { out } = await etcdsim('fuzz', at('a.yaml'), '--seeds', '1..4', '--output', at('out'))
+
+  expect(out).toMatch(/[1-4] of 4 runs had clients/)
+  expect(out).not.toContain('longest outage')
+})

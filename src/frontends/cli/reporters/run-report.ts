@@ -27,7 +27,6 @@ import { hashEvents } from '../../../world/trace/ndjson.ts'
 import { withProgramName } from '../program-name.ts'
 import type { ExtensionOptions } from '../run/extensions.ts'
 import { formatSeedList } from '../seed-range.ts'
-import { listTraffic } from './traffic.ts'
 
 /** The result of one run. Plain JSON data, so that a worker process can send it. */
 export interface RunReport {
@@ -136,10 +135,8 @@ export function createRunReport(run: Run, bare: RunReport, inputs: RunReportInpu
   const { knownBugs } = verdict
   const reasons = details.length === 0 ? runReasons : [...runReasons, NONDETERMINISM_MESSAGE]
   const customChecks = selectCustomChecks(run.checks)
-  const traffic = listTraffic(run)
   return {
     ...bare,
-    ...(traffic.length > 0 && { traffic }),
     ...(customChecks.length === 0 ? {} : { customChecks }),
     verdict: details.length === 0 ? verdict.kind : 'failed',
     ...(knownBugs === undefined ? {} : { knownBugs }),

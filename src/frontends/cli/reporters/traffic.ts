@@ -3,14 +3,18 @@
 import { outageLengthOf, type Traffic, trafficNameOf } from '../../../analysis/requests/traffic.ts'
 import { formatOutage, measureStep } from '../../../harness/engine/assertions/outage.ts'
 import type { Run } from '../../../harness/run/run.ts'
+import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { withoutTrigger } from '../../../world/actions/triggers.ts'
 
-/** Measures the workloads that the user has written, and the steps that have a `max-outage`. */
-export function listTraffic({ scenario, endState }: Run): readonly Traffic[] {
+/**
+ * Measures the workloads that the user has written, and the steps that have a `max-outage`.
+ * @param scenario As it was loaded, without the clients that a search has added to the run.
+ */
+export function listTraffic({ endState }: Run, scenario: Scenario): readonly Traffic[] {
   const view = endState()
   if (scenario.fuzz || !view?.isTraceComplete) return []
   const workloads = scenario.steps
-    .flatMap(({ actions, isGenerated }) => (isGenerated ? [] : actions.map(withoutTrigger)))
+    .flatMap(({ actions }) => actions.map(withoutTrigger))
     .flatMap((action) => (action.kind === 'workload' && trafficNameOf(action)) || [])
   const bounded = scenario.expect
     .flatMap(({ assertions }) => assertions)

@@ -14,6 +14,7 @@ import {
   type RunReport,
   reportExemptions,
 } from '../reporters/run-report.ts'
+import { listTraffic } from '../reporters/traffic.ts'
 import type { TaskHandler, TaskKind } from '../worker-pool.ts'
 import { FileGuard, type FileUse } from '../write-file.ts'
 import type { JobCases } from './cases.ts'
@@ -149,8 +150,10 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, TaskResult> 
     if (traceOn === 'all' || !hasExpectedOutcome(report)) traces?.write(run, report)
     const exempt = report.verdict === 'failed' ? {} : reportExemptions(run, found?.exemptions)
     const saved = found === undefined && report.verdict === 'passed' ? scenario.saved : undefined
+    const traffic = listTraffic(run, scenario)
     return {
       ...report,
+      ...(traffic.length > 0 && { traffic }),
       ...(found && describeFaults(found, report)),
       ...exempt,
       ...(saved && { notes: [...(exempt.notes ?? []), describeLostFailure(saved)] }),
