@@ -2,10 +2,10 @@
 // trace and a saved scenario know only machines.
 
 import type { SimTime } from '../../../base/time.ts'
+import type { Action } from '../../../world/actions/action.ts'
 import { withoutTrigger } from '../../../world/actions/triggers.ts'
 import type { MachineConfig } from '../../../world/config.ts'
 import type { DocumentPath } from '../errors/issues.ts'
-import type { ScenarioStep } from '../scenario.ts'
 import { locateNames, type Names, RESERVED_NAMES, type ResolveContext } from './context.ts'
 
 /** Which machines of a region a step or an assertion applies to. */
@@ -53,7 +53,7 @@ export const hasLateMachines = (machines: ResolveContext['machines']): boolean =
 /** Returns the machines with a `bootAt` of null for exactly those that nothing boots before a time. */
 export function withBootsBefore(
   machines: ResolveContext['machines'],
-  steps: readonly ScenarioStep[],
+  steps: readonly { readonly at: SimTime; readonly actions: readonly Action[] }[],
   time: SimTime,
 ): ResolveContext['machines'] {
   if (!hasLateMachines(machines)) return machines
