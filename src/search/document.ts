@@ -10,8 +10,9 @@ import { parseYaml, toPlainValue, type YamlPath } from '../base/text/yaml.ts'
 import { appendYaml, removeYaml, setYaml } from '../base/text/yaml-edit.ts'
 import type { SimTime } from '../base/time.ts'
 import { toSimError } from '../harness/scenario/build.ts'
+import { mergeBases } from '../harness/scenario/extends.ts'
 import { hasUserData } from '../harness/scenario/launches.ts'
-import { type ParseOptions, parseScenario, stripByteOrderMark } from '../harness/scenario/parse.ts'
+import { type ParseOptions, parseScenario } from '../harness/scenario/parse.ts'
 import { getRegistryNames } from '../harness/scenario/registry-names.ts'
 import type { Scenario, ScenarioStep } from '../harness/scenario/scenario.ts'
 import { type ScenarioInput, scenarioSchema } from '../harness/scenario/schema.ts'
@@ -20,6 +21,7 @@ import {
   serializeScenario,
 } from '../harness/scenario/serialize/serialize.ts'
 import { validateScenario } from '../harness/scenario/validate.ts'
+import { readWrittenDocument, stripByteOrderMark } from '../harness/scenario/written.ts'
 import { toMicros } from './faults/space.ts'
 export type Edit =
   | { readonly kind: 'set'; readonly path: YamlPath; readonly value: unknown }
@@ -52,7 +54,8 @@ const readYaml = (text: string) =>
 export function documentFromText(written: string, options: ParseOptions): ScenarioDocument {
   const text = stripByteOrderMark(written)
   const parsed = parseScenario(text, options)
-  const input = readYaml(text)
+  const { tree } = mergeBases(readWrittenDocument(options.file, text), options)
+  const input = toPlainValue(tree) as ScenarioInput
   if ('steps-file' in input) return documentFromScenario(parsed)
   const { name, file, etcdVersion } = parsed
   const document = {
@@ -64,7 +67,7 @@ export function documentFromText(written: string, options: ParseOptions): Scenar
   }
   // An edit may remove the user-data that implies the version.
   const isImplied = !('etcd-version' in input) && hasUserData(parsed)
-  const needsVersion = isImplied || options.etcdVersion !== undefined
+  const needsVersion = isImplied || parsed.isVersionOverridden
   return edit(document, needsVersion ? [set(['etcd-version'], etcdVersion)] : [])
 }
 
@@ -184,7 +187,8 @@ export function formatDocument({
   files,
 }: ScenarioDocument): SerializedScenario {
   const text = source && edits.reduce(editText, source.text)
-  // An edit of an unusual layout, such as one with anchors, may not have the intended result.
+  // An edit of an unusual layout, such as one with anchors, may not have the intended result. A text
+  // with `extends` never has, so that the result stands alone.
   if (text !== undefined && isSameJson(readYaml(text), input)) return { yaml: text, files }
   const lines = Object.keys(scenarioSchema.shape).flatMap((key) => {
     const value = Object(input)[key]

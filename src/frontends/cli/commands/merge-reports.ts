@@ -19,6 +19,7 @@ import {
   formatExemptions,
   formatGeneratedFaults,
   formatKnownCauses,
+  formatSubject,
   hasExpectedOutcome,
   type RunReport,
   runLabel,
@@ -226,7 +227,8 @@ function throwNoResults(paths: readonly string[]): never {
 }
 
 function byFileAndSeed(a: RunReport, b: RunReport): number {
-  if (a.file !== b.file) return a.file < b.file ? -1 : 1
+  const order = compareStrings(formatSubject(a), formatSubject(b))
+  if (order !== 0) return order
   const difference =
     a.seed === b.seed ? (a.fault ?? 0) - (b.fault ?? 0) : Number(a.seed) - Number(b.seed)
   if (difference !== 0 && !Number.isNaN(difference)) return difference
@@ -239,13 +241,13 @@ function formatSummaries(
 ): readonly string[] {
   const files = new Map<string, RunReport[]>()
   for (const run of all) {
-    const runs = files.get(run.file) ?? []
-    files.set(run.file, runs)
+    const runs = files.get(formatSubject(run)) ?? []
+    files.set(formatSubject(run), runs)
     runs.push(run)
   }
   return [...files].map(([file, runs]) => {
     const okCount = runs.filter(hasExpectedOutcome).length
-    if (isInconclusive(file) && okCount === runs.length)
+    if (runs.some((run) => isInconclusive(run.file)) && okCount === runs.length)
       return formatInconclusive(file, runs.length)
     return `${okCount === runs.length ? 'ok    ' : 'FAILED'}  ${file.padEnd(22)} ${okCount} of ${runs.length} as expected${formatExemptions(runs)}`
   })
@@ -263,7 +265,7 @@ function formatFailures(failed: readonly RunReport[], program: string): readonly
     if (first === undefined) return []
     const seeds = formatSeedList(group.map(runLabel), MAX_SEEDS)
     return [
-      `${first.file}, ${runUnit(first)}s ${seeds}: ${first.reasons[0] ?? ''}`,
+      `${formatSubject(first)}, ${runUnit(first)}s ${seeds}: ${first.reasons[0] ?? ''}`,
       `  Reproduce: ${withProgramName(first.reproCommand, program)}`,
     ]
   })

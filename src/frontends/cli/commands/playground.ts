@@ -15,6 +15,7 @@ import { embedInPage, readCustomScenario, readPage } from '../playground-page.ts
 import { loadTraceFile, type RunOverrides, readNdjsonFile } from '../saved-trace.ts'
 import { isTwoWorldsLesson, throwNotAScenario } from '../scenario-files.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
+import { withoutBases } from '../without-bases.ts'
 import { writeOutputFile } from '../write-file.ts'
 
 export interface PlaygroundOptions extends RunOverrides {
@@ -53,7 +54,7 @@ export async function playgroundCommand(
     ...link,
     run: { ...run, scenarioName: custom?.name ?? run.scenarioName },
   })
-  const scenarios = custom === undefined ? [] : [custom]
+  const scenarios = custom === undefined ? [] : [save === undefined ? custom : withoutBases(custom)]
   const needsContent = custom !== undefined || save !== undefined
   const html = needsContent ? embedInPage(page, { scenarios, start }) : page
   if (save !== undefined) {

@@ -3,7 +3,7 @@ import { SimError } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { DEFAULT_ETCD_VERSION } from '../../../base/version.ts'
 import type { NotSimulatedWarning } from '../../../harness/engine/not-simulated.ts'
-import { IncludedFiles, readDocument } from '../../../harness/files/load-scenario.ts'
+import { IncludedFiles, isOnlyBase, readDocument } from '../../../harness/files/load-scenario.ts'
 import { scenario as buildScenario } from '../../../harness/scenario/build.ts'
 import { detectDocumentKind, lintDocument } from '../../../harness/scenario/lint-document.ts'
 import { parseScenario } from '../../../harness/scenario/parse.ts'
@@ -38,11 +38,9 @@ export async function validateCommand(
   options: ValidateOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const exitCodes = files.map((file) =>
-    options.asUpstream === true
-      ? printUpstreamReport(file, terminal)
-      : validateFile(file, options, terminal),
-  )
+  const exitCodes = options.asUpstream
+    ? files.map((file) => printUpstreamReport(file, terminal))
+    : validateFiles(files, options, terminal)
   return exitCodes.find((code) => code !== 0) ?? 0
 }
 
@@ -70,21 +68,41 @@ function upstreamReport(raw: string): { lines: readonly string[]; exitCode: 0 | 
   return { lines: stderr, exitCode }
 }
 
-function validateFile(file: string, options: ValidateOptions, terminal: Terminal): ExitCode {
-  const raw = readDocument(file)
-  const unsupported = checkFormat(file, raw)
-  if (unsupported !== undefined) {
-    terminal.out(`error: ${renderIssue(unsupported)}`)
-    return 2
-  }
+function validateFiles(
+  files: readonly string[],
+  options: ValidateOptions,
+  terminal: Terminal,
+): readonly ExitCode[] {
   const datasource = options.provider === undefined ? undefined : DATASOURCES.get(options.provider)
-  const issues = [
-    ...lintDocument(file, raw, {
-      read: new IncludedFiles(file).read,
-      ...(datasource === undefined ? {} : { datasource }),
-    }),
-    ...findNotSimulatedSettings(file, raw),
-  ]
+  const linted = files.map((file) => {
+    const raw = readDocument(file)
+    const { read, paths } = new IncludedFiles(file)
+    const unsupported = checkFormat(file, raw)
+    const issues = unsupported
+      ? []
+      : lintDocument(file, raw, { read, ...(datasource && { datasource }) })
+    return { file, raw, paths, unsupported, issues }
+  })
+  const included = linted.flatMap(({ paths }) => [...paths.values()])
+  return linted.map(({ file, raw, unsupported, issues }) => {
+    if (unsupported !== undefined) {
+      terminal.out(`error: ${renderIssue(unsupported)}`)
+      return 2
+    }
+    if (!isOnlyBase(file, issues, included)) return reportFile(file, raw, issues, options, terminal)
+    terminal.err(`${file} (base): checked with the scenarios that extend it\n`)
+    return 0
+  })
+}
+
+function reportFile(
+  file: string,
+  raw: string,
+  linted: readonly Issue[],
+  options: ValidateOptions,
+  terminal: Terminal,
+): ExitCode {
+  const issues = [...linted, ...findNotSimulatedSettings(file, raw)]
   for (const issue of issues) terminal.out(`${issue.severity}: ${renderIssue(issue)}`)
   const errors = issues.filter(({ severity }) => severity === 'error').length
   const warnings = issues.length - errors

@@ -234,11 +234,11 @@ async function loadInputs(
   findBugs(requestedBugs)
   if (args.length === 0 && !builtin && failed === undefined) throwNoScenarios()
   const previous = failed === undefined ? NO_FAILED_RUNS : readFailedRuns(failed)
-  const seedsByFile = new Map<string, string[]>()
-  for (const { file, seed } of previous.runs) {
-    seedsByFile.set(file, [...(seedsByFile.get(file) ?? []), seed])
-  }
-  const files = [...args, ...previous.invalidFiles, ...seedsByFile.keys()]
+  const files = [
+    ...args,
+    ...previous.invalidFiles,
+    ...new Set(previous.runs.map(({ file }) => file)),
+  ]
   const { etcdVersion = previous.etcdVersion } = options
   const { module, failOnKnownBugs, strict } = { ...previous.extensions, ...options }
   const bugs = [...new Set([...requestedBugs, ...previous.bugs])]
@@ -250,8 +250,12 @@ async function loadInputs(
     program,
   })
   const requests = loaded.scenarios.flatMap((scenario): readonly ScenarioRequest[] => {
-    const seeds = seedsByFile.get(scenario.file ?? '')
-    return seeds === undefined ? [{ scenario }] : seeds.map((seed) => ({ scenario, seed }))
+    const failed = previous.runs.filter(({ file }) => file === scenario.file)
+    // A failure on a version that is no longer listed is repeated on those that are.
+    const others = scenario.listedVersions?.filter((one) => one !== scenario.etcdVersion) ?? []
+    const own = failed.filter((run) => !others.some((one) => one === run.etcdVersion))
+    const seeds = [...new Set(own.map(({ seed }) => seed))]
+    return failed.length === 0 ? [{ scenario }] : seeds.map((seed) => ({ scenario, seed }))
   })
   const isReportIncomplete = previous.stoppedEarly === true
   return { requests, loaded, bugs, etcdVersion, extensions, isReportIncomplete }
@@ -290,7 +294,9 @@ function chooseJobCount(
   requested: number | undefined,
   { cores = 1 }: Terminal,
 ): number {
-  const files = new Map(scenarios.map(({ file, name }) => [file, toSafeName(name).toLowerCase()]))
+  const files = new Map(
+    scenarios.map(({ file, name }) => [`${file} ${name}`, toSafeName(name).toLowerCase()]),
+  )
   const hasNameClash = trace !== undefined && new Set(files.values()).size < files.size
   if (hasNameClash) return 1
   return requested ?? (count < MIN_RUNS_FOR_WORKERS ? 1 : cores)

@@ -5,7 +5,7 @@ import type { RunReport } from '../reporters/run-report.ts'
 
 /** The failures in an earlier JSON report. */
 export interface FailedRuns {
-  readonly runs: readonly { readonly file: string; readonly seed: string }[]
+  readonly runs: readonly Pick<RunReport, 'file' | 'seed' | 'etcdVersion'>[]
   /** Files that could not be loaded. */
   readonly invalidFiles: readonly string[]
   /** Injected bugs that were enabled. */
@@ -31,11 +31,11 @@ export function readFailedRuns(path: string): FailedRuns {
     if (runs?.every(({ injected }) => injected === undefined)) {
       const failed = runs.filter(({ verdict }) => verdict === 'failed' || verdict === 'crashed')
       return {
-        runs: failed.map(({ file, seed }) => ({ file, seed })),
+        runs: failed.map(({ file, seed, etcdVersion }) => ({ file, seed, etcdVersion })),
         invalidFiles: invalidFiles.map(({ file }) => file),
         bugs,
         stoppedEarly,
-        etcdVersion: runs.find(({ etcdVersion }) => etcdVersion)?.etcdVersion,
+        etcdVersion: runs.find((run) => run.etcdVersion && !run.isVersionListed)?.etcdVersion,
         extensions: runs[0]?.extensions,
       }
     }

@@ -23,6 +23,8 @@ export interface SourceLocation {
   readonly column: number
   /** A printable code frame: the line, the line before it and a caret. */
   readonly excerpt: string
+  /** Present if `file` is a base that the scenario extends. */
+  readonly isInherited?: true
 }
 
 /** An issue located by its path in the scenario's value, before it is mapped to a line and a column. */
@@ -393,6 +395,23 @@ const ISSUES = {
     message: (d) => d.message,
     hint: (d) => d.hint,
   }),
+  SCENARIO_BAD_BASE: defineIssue<{ problem: string; hint: string }>({
+    message: (d) => `The scenario cannot inherit, because ${d.problem}.`,
+    hint: (d) => d.hint,
+  }),
+  SCENARIO_PINNED_VERSION: defineIssue<{
+    version: string
+    pinned: string
+    machine: string
+    tag: string | null
+    where: string | null
+    isListed: boolean
+  }>({
+    message: (d) =>
+      `No machine would start etcd ${d.version}, because ${d.tag === null ? `its own "etcd-version"` : `"${d.tag}" in ${d.where ?? 'its user-data'}`} pins ${d.machine} to ${d.pinned}.`,
+    hint: (d) =>
+      `To try another version, change that. Otherwise remove ${d.isListed ? `${d.version} from "etcd-version"` : '--etcd-version'}.`,
+  }),
   SCENARIO_FILE_TOO_LARGE: defineIssue<{ path: string }>({
     message: (d) => `The file "${d.path}" is larger than 1 MiB.`,
     hint: () => 'Check that it is a user-data file. No provider accepts more than 64 KiB.',
@@ -479,7 +498,8 @@ const ISSUES = {
     hint: () => 'Remove "duration", or use a fault such as "crash", "pause" or "isolate".',
   }),
   SCENARIO_NAMED_REPEAT: defineIssue<object>({
-    message: () => '"as" names one response, and a step with "repeat" has several.',
+    message: () =>
+      'A step with "repeat" has several responses, so "as" can name it only if it writes a key.',
     hint: () => 'Remove "as", or send the request that you refer to in a step of its own.',
   }),
   SCENARIO_UNUSED_REPEAT: defineIssue<object>({
