@@ -13,6 +13,7 @@ import { toSimError } from '../harness/scenario/build.ts'
 import { mergeBases } from '../harness/scenario/extends.ts'
 import { hasUserData } from '../harness/scenario/launches.ts'
 import { type ParseOptions, parseScenario } from '../harness/scenario/parse.ts'
+import { reduceScenarioText, withNotice } from '../harness/scenario/reduce/scenario-text.ts'
 import { getRegistryNames } from '../harness/scenario/registry-names.ts'
 import type { Scenario, ScenarioStep } from '../harness/scenario/scenario.ts'
 import { type ScenarioInput, scenarioSchema } from '../harness/scenario/schema.ts'
@@ -180,23 +181,25 @@ export function resolveDocument(
   return { ...result.scenario, ...identity, steps }
 }
 
-export function formatDocument({
-  input,
-  source,
-  edits,
-  files,
-}: ScenarioDocument): SerializedScenario {
+/** Returns the text of a document, with its user-data reduced. */
+export function formatDocument(document: ScenarioDocument): SerializedScenario {
+  const { source, files } = document
+  const text = formatText(document)
+  return { yaml: withNotice(source ? reduceScenarioText(text, source.options.read) : text), files }
+}
+
+function formatText({ input, source, edits }: ScenarioDocument): string {
   const text = source && edits.reduce(editText, source.text)
   // An edit of an unusual layout, such as one with anchors, may not have the intended result. A text
   // with `extends` never has, so that the result stands alone.
-  if (text !== undefined && isSameJson(readYaml(text), input)) return { yaml: text, files }
+  if (text !== undefined && isSameJson(readYaml(text), input)) return text
   const lines = Object.keys(scenarioSchema.shape).flatMap((key) => {
     const value = Object(input)[key]
     if (Array.isArray(value) && typeof value[0] === 'object')
       return [`${key}:`, ...value.map((item) => `  - ${formatValue(item)}`)]
     return value === undefined ? [] : `${key}: ${formatValue(value)}`
   })
-  return { yaml: `${lines.join('\n')}\n`, files }
+  return `${lines.join('\n')}\n`
 }
 
 const formatValue = (value: unknown): string =>

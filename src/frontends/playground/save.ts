@@ -1,6 +1,7 @@
 import { renderAsciicast } from '../../analysis/render/walk/asciicast.ts'
 import type { Run } from '../../harness/run/run.ts'
 import { type ParseOptions, parseScenario } from '../../harness/scenario/parse.ts'
+import { withOwnUserData } from '../../harness/scenario/reduce/scenario-text.ts'
 import { encodeDocument } from '../../harness/scenario/serialize/companion-files.ts'
 import {
   type SerializedScenario,
@@ -8,7 +9,7 @@ import {
 } from '../../harness/scenario/serialize/serialize.ts'
 import { serializeTrace } from '../../harness/view/trace.ts'
 import { renderWalkthroughSections } from '../../harness/view/walk.ts'
-import { toParseOptions } from './build-scenario.ts'
+import { readScenarioText, toParseOptions } from './build-scenario.ts'
 import { SCENARIO_FILE } from './documents.ts'
 import { execute } from './execute.ts'
 import { withObservedAssertions } from './regression.ts'
@@ -45,9 +46,10 @@ export function exportRun(
   const { run, saved, isTruncated } = execute(spec, library)
   if (format === 'yaml') {
     const isObservable = sandboxOf(spec) !== undefined && !isTruncated
-    const { yaml, files } = serializeScenario(
-      isObservable ? withObservedAssertions(run.scenario) : run.scenario,
-    )
+    const scenario = isObservable ? withObservedAssertions(run.scenario) : run.scenario
+    const { read } = toParseOptions(spec, library)
+    const machines = withOwnUserData(scenario, readScenarioText(spec, library), read)
+    const { yaml, files } = serializeScenario({ ...scenario, machines })
     return { text: yaml, files }
   }
   if (format === 'ndjson' && saved !== null) return { text: spec.trace ?? '', files: new Map() }

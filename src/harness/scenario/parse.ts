@@ -39,7 +39,7 @@ export function parseScenario(text: string, options: ParseOptions): Scenario {
  * @throws {SimError} as `parseScenario` does.
  */
 export function parseScenarioWithWarnings(text: string, options: ParseOptions): ResolvedVersions {
-  const document = mergeBases(readWrittenDocument(options.file, text), options)
+  const document = mergeBases(readWrittenDocument(options.file, text, options.read), options)
   const resolved = resolveVersions(document, options, options.etcdVersion)
   const found = resolved.variants.flatMap((one) => findScenarioWarnings(options.file, one))
   const distinct = new Map(found.map((issue) => [issue.message, issue]))

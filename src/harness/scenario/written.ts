@@ -6,6 +6,8 @@ import { compareStrings } from '../../base/sorted.ts'
 import { createSourceText, issueAt, type SourceText } from '../../base/text/source.ts'
 import { parseYaml, spanAt, type YamlNode, type YamlSpan } from '../../base/text/yaml.ts'
 import type { DocumentPath, ScenarioIssue } from './errors/issues.ts'
+import { withFrameFrom } from './reduce/issues.ts'
+import { reduceScenarioText } from './reduce/scenario-text.ts'
 
 /** Where a value is written: in a file, or else at a path in a JavaScript object. */
 export interface Origin extends YamlSpan {
@@ -23,11 +25,21 @@ export interface WrittenDocument {
 /** Some editors write a BOM. It is invisible, so it must not count as a column. */
 export const stripByteOrderMark = (text: string): string => text.replace(/^\ufeff/, '')
 
-/** @throws {SimError} with the `TEXT_*` and `YAML_*` issues. */
-export function readWrittenDocument(file: string, text: string): WrittenDocument {
-  const source = createSourceText(file, stripByteOrderMark(text))
-  const { document: tree, issues } = parseYaml(source)
-  if (issues.length > 0) throw new SimError(issues)
+/**
+ * @param read Reads user-data, by which the secrets in items of `allow-skipped` are recognized.
+ * @throws {SimError} with the `TEXT_*` and `YAML_*` issues.
+ */
+export function readWrittenDocument(
+  file: string,
+  text: string,
+  read: (file: string) => string | undefined = () => undefined,
+): WrittenDocument {
+  const written = createSourceText(file, stripByteOrderMark(text))
+  const { document: tree, issues } = parseYaml(written)
+  // Code frames are taken from this text.
+  const source = createSourceText(file, reduceScenarioText(written.text, read))
+  if (issues.length > 0)
+    throw new SimError(issues.map((one) => withFrameFrom(written, source, one)))
   return { tree, source }
 }
 

@@ -38,7 +38,8 @@ export async function playgroundCommand(
   terminal: Terminal,
 ): Promise<ExitCode> {
   const { port, open, seed, etcdVersion, bug = [], save } = options
-  const page = readPage(save === undefined ? 'serve' : 'save')
+  const use = save === undefined ? 'serve' : 'save'
+  const page = readPage(use)
   // The argument may be a link copied from the playground. Its fragment selects the run and the
   // time.
   const [, fragment = ''] = /#(.*\bs=.*)$/.exec(arg ?? '') ?? []
@@ -56,7 +57,7 @@ export async function playgroundCommand(
   })
   const scenarios = custom === undefined ? [] : [save === undefined ? custom : withoutBases(custom)]
   const needsContent = custom !== undefined || save !== undefined
-  const html = needsContent ? embedInPage(page, { scenarios, start }) : page
+  const html = needsContent ? embedInPage(page, { scenarios, start }, use) : page
   if (save !== undefined) {
     const file = { path: save, example: '--save playground.html' }
     terminal.files.claim([file])

@@ -7,6 +7,7 @@ import { IncludedFiles, isOnlyBase, readDocument } from '../../../harness/files/
 import { scenario as buildScenario } from '../../../harness/scenario/build.ts'
 import { detectDocumentKind, lintDocument } from '../../../harness/scenario/lint-document.ts'
 import { parseScenario } from '../../../harness/scenario/parse.ts'
+import { reduceUserData } from '../../../harness/scenario/reduce/reduce.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { DATASOURCES } from '../../../machine/cloudinit/datasource.ts'
 import { looksLikeIgnition } from '../../../machine/cloudinit/user-data.ts'
@@ -49,7 +50,7 @@ export async function validateCommand(
  * exit code.
  */
 function printUpstreamReport(file: string, terminal: Terminal): ExitCode {
-  const { lines, exitCode } = upstreamReport(readDocument(file))
+  const { lines, exitCode } = upstreamReport(reduceUserData(readDocument(file)))
   for (const line of lines) {
     if (REPORT_LINE.test(line)) terminal.out(`${line}\n`)
     else terminal.err(`${line}\n`)
@@ -162,7 +163,7 @@ function findNotSimulatedSettings(file: string, raw: string): readonly Issue[] {
     const scenario =
       detectDocumentKind(raw) === 'scenario'
         ? parseScenario(raw, { file, read: new IncludedFiles(file).read })
-        : provisionOneMachine(file, raw)
+        : provisionOneMachine(file, reduceUserData(raw))
     const { warnings = [], unusedItems = [] } = probeSkipped(scenario) ?? {}
     const unused = scenario.saved === undefined ? unusedItems : []
     return [...warnings, ...unused].map((warning) => toIssue(file, warning))

@@ -9,6 +9,7 @@ import { quotePath, toPortablePath } from '../../../harness/files/platform.ts'
 import { writeSaved } from '../../../harness/files/saved-failure.ts'
 import { findNeeds, writeNeeds } from '../../../harness/run/needs.ts'
 import { parseScenario } from '../../../harness/scenario/parse.ts'
+import { reduceSerialized } from '../../../harness/scenario/reduce/scenario-text.ts'
 import type { SerializedScenario } from '../../../harness/scenario/serialize/serialize.ts'
 import { findMainFailure } from '../../../search/attempt.ts'
 import type { ScenarioDocument } from '../../../search/document.ts'
@@ -115,7 +116,7 @@ export class FailureShrinker {
   }
 }
 
-/** Adds the user's files that a shrunk scenario still includes. */
+/** Adds the user's files that a shrunk scenario still includes, without their secrets. */
 function copyIncludedFiles(
   shrunk: SerializedScenario,
   source: ScenarioDocument['source'],
@@ -133,5 +134,5 @@ function copyIncludedFiles(
     if (bytes !== undefined) files.set(copy, bytes)
     yaml = yaml.replaceAll(name, () => copy)
   }
-  return { yaml, files }
+  return reduceSerialized(yaml, files)
 }

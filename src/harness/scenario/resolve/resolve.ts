@@ -24,6 +24,7 @@ import {
 import { bytesReaderOf, type FileReader } from '../included-file.ts'
 import { resolveLimits } from '../limits.ts'
 import { findStartablePrograms, warnOfUnknownPrograms } from '../programs.ts'
+import { listUserData, reduceItem } from '../reduce/scenario-text.ts'
 import type { Scenario, ScenarioStep } from '../scenario.ts'
 import { DEFAULT_SEED } from '../scenario.ts'
 import type { ClauseShape, ClusterOptions, ScenarioShape } from '../schema.ts'
@@ -168,7 +169,7 @@ export function resolveScenario(
     ...(shape['allow-etcd-failure'] === true ? { allowsEtcdFailure: true } : {}),
     ...(shape['allow-skipped'] && {
       allowedSkips: shape['allow-skipped'].map((item, index) => ({
-        item,
+        item: reduceItem(item, listUserData(withAllSteps), read),
         location: context.locate(['allow-skipped', index]),
       })),
     }),
