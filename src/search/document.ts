@@ -10,8 +10,10 @@ import { parseYaml, toPlainValue, type YamlPath } from '../base/text/yaml.ts'
 import { appendYaml, removeYaml, setYaml } from '../base/text/yaml-edit.ts'
 import type { SimTime } from '../base/time.ts'
 import { toSimError } from '../harness/scenario/build.ts'
+import { mergeBases } from '../harness/scenario/extends.ts'
 import { hasUserData } from '../harness/scenario/launches.ts'
-import { type ParseOptions, parseScenario, stripByteOrderMark } from '../harness/scenario/parse.ts'
+import { type ParseOptions, parseScenario } from '../harness/scenario/parse.ts'
+import { reduceScenarioText, withNotice } from '../harness/scenario/reduce/scenario-text.ts'
 import { getRegistryNames } from '../harness/scenario/registry-names.ts'
 import type { Scenario, ScenarioStep } from '../harness/scenario/scenario.ts'
 import { type ScenarioInput, scenarioSchema } from '../harness/scenario/schema.ts'
@@ -20,6 +22,7 @@ import {
   serializeScenario,
 } from '../harness/scenario/serialize/serialize.ts'
 import { validateScenario } from '../harness/scenario/validate.ts'
+import { readWrittenDocument, stripByteOrderMark } from '../harness/scenario/written.ts'
 import { toMicros } from './faults/space.ts'
 export type Edit =
   | { readonly kind: 'set'; readonly path: YamlPath; readonly value: unknown }
@@ -52,7 +55,8 @@ const readYaml = (text: string) =>
 export function documentFromText(written: string, options: ParseOptions): ScenarioDocument {
   const text = stripByteOrderMark(written)
   const parsed = parseScenario(text, options)
-  const input = readYaml(text)
+  const { tree } = mergeBases(readWrittenDocument(options.file, text), options)
+  const input = toPlainValue(tree) as ScenarioInput
   if ('steps-file' in input) return documentFromScenario(parsed)
   const { name, file, etcdVersion } = parsed
   const document = {
@@ -64,7 +68,7 @@ export function documentFromText(written: string, options: ParseOptions): Scenar
   }
   // An edit may remove the user-data that implies the version.
   const isImplied = !('etcd-version' in input) && hasUserData(parsed)
-  const needsVersion = isImplied || options.etcdVersion !== undefined
+  const needsVersion = isImplied || parsed.isVersionOverridden
   return edit(document, needsVersion ? [set(['etcd-version'], etcdVersion)] : [])
 }
 
@@ -177,22 +181,25 @@ export function resolveDocument(
   return { ...result.scenario, ...identity, steps }
 }
 
-export function formatDocument({
-  input,
-  source,
-  edits,
-  files,
-}: ScenarioDocument): SerializedScenario {
+/** Returns the text of a document, with its user-data reduced. */
+export function formatDocument(document: ScenarioDocument): SerializedScenario {
+  const { source, files } = document
+  const text = formatText(document)
+  return { yaml: withNotice(source ? reduceScenarioText(text, source.options.read) : text), files }
+}
+
+function formatText({ input, source, edits }: ScenarioDocument): string {
   const text = source && edits.reduce(editText, source.text)
-  // An edit of an unusual layout, such as one with anchors, may not have the intended result.
-  if (text !== undefined && isSameJson(readYaml(text), input)) return { yaml: text, files }
+  // An edit of an unusual layout, such as one with anchors, may not have the intended result. A text
+  // with `extends` never has, so that the result stands alone.
+  if (text !== undefined && isSameJson(readYaml(text), input)) return text
   const lines = Object.keys(scenarioSchema.shape).flatMap((key) => {
     const value = Object(input)[key]
     if (Array.isArray(value) && typeof value[0] === 'object')
       return [`${key}:`, ...value.map((item) => `  - ${formatValue(item)}`)]
     return value === undefined ? [] : `${key}: ${formatValue(value)}`
   })
-  return { yaml: `${lines.join('\n')}\n`, files }
+  return `${lines.join('\n')}\n`
 }
 
 const formatValue = (value: unknown): string =>

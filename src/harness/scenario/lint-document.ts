@@ -9,6 +9,7 @@ import { lintButane } from '../../machine/lint/butane.ts'
 import { lintUserData } from '../../machine/lint/lint.ts'
 import { findKnownFlags } from './known-flags.ts'
 import { parseScenarioWithWarnings } from './parse.ts'
+import { lintWithoutSecrets } from './reduce/issues.ts'
 
 export type DocumentKind = 'user-data' | 'butane' | 'scenario'
 
@@ -23,7 +24,7 @@ export interface LintDocumentOptions {
 
 /** Top-level keys that only occur in scenario files. */
 const SCENARIO_KEYS =
-  /^\ufeff?(title|etcd-version|seed|cluster|machines|steps|expect|narration|duration):/m
+  /^\ufeff?(extends|title|etcd-version|seed|cluster|machines|steps|expect|narration|duration):/m
 
 /** A machine rejects the byte order mark, but the file is still meant as user-data. */
 const CLOUD_CONFIG_HEADER = /^\ufeff?#cloud-config/
@@ -36,7 +37,7 @@ export function detectDocumentKind(raw: string): DocumentKind {
   if (CLOUD_CONFIG_HEADER.test(raw)) return 'user-data'
   if (isButane(raw)) return 'butane'
   const isFlowScenario =
-    /^(\s*#.*\n)*\s*\{/.test(raw) && /[{,]\s*["']?(cluster|machines)["']?\s*:/.test(raw)
+    /^(\s*#.*\n)*\s*\{/.test(raw) && /[{,]\s*["']?(extends|cluster|machines)["']?\s*:/.test(raw)
   return isFlowScenario || SCENARIO_KEYS.test(raw)
     ? 'scenario'
     : findContainerLinuxSection(raw) === null
@@ -63,8 +64,11 @@ export function lintDocument(
       findConflicts: findConflictingFlags,
       etcdVersion: etcdVersion ?? readSetup(raw).etcdVersion ?? DEFAULT_ETCD_VERSION,
     }
-    if (kind === 'butane') return lintButane(file, raw, etcd)
-    return lintUserData(file, raw, datasource === undefined ? etcd : { ...etcd, datasource })
+    return lintWithoutSecrets(raw, (text) =>
+      kind === 'butane'
+        ? lintButane(file, text, etcd)
+        : lintUserData(file, text, datasource === undefined ? etcd : { ...etcd, datasource }),
+    )
   }
   try {
     const { warnings } = parseScenarioWithWarnings(raw, { file, read: read ?? (() => undefined) })

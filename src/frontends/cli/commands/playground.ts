@@ -17,6 +17,7 @@ import { embedInPage, readCustomScenario, readPage } from '../playground-page.ts
 import { isTraceFile, loadTraceFile, type RunOverrides } from '../saved-trace.ts'
 import { isTwoWorldsLesson, throwNotAScenario } from '../scenario-files.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
+import { withoutBases } from '../without-bases.ts'
 import { writeOutputFile } from '../write-file.ts'
 
 export interface PlaygroundOptions extends RunOverrides {
@@ -39,7 +40,8 @@ export async function playgroundCommand(
   terminal: Terminal,
 ): Promise<ExitCode> {
   const { port, open, seed, etcdVersion, bug = [], save } = options
-  const page = readPage(save === undefined ? 'serve' : 'save')
+  const use = save === undefined ? 'serve' : 'save'
+  const page = readPage(use)
   // The argument may be a link copied from the playground. Its fragment selects the run and the
   // time.
   const [, fragment = ''] = /#(.*\bs=.*)$/.exec(arg ?? '') ?? []
@@ -58,9 +60,9 @@ export async function playgroundCommand(
     release: link.release ?? packageVersion(),
     run: { ...run, scenarioName: custom?.name ?? run.scenarioName },
   })
-  const scenarios = custom === undefined ? [] : [custom]
+  const scenarios = custom === undefined ? [] : [save === undefined ? custom : withoutBases(custom)]
   const needsContent = custom !== undefined || save !== undefined
-  const html = needsContent ? embedInPage(page, { scenarios, start }) : page
+  const html = needsContent ? embedInPage(page, { scenarios, start }, use) : page
   if (save !== undefined) {
     const file = { path: save, example: '--save playground.html' }
     terminal.files.claim([file])

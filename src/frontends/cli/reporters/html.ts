@@ -8,6 +8,7 @@ import type {
 import { formatLink } from '../../playground/link.ts'
 import { listReportRows } from '../../playground/report/page-report.ts'
 import { embedInPage, readCustomScenario, readPage } from '../playground-page.ts'
+import { withoutBases } from '../without-bases.ts'
 import {
   formatEarlyStop,
   formatVersions,
@@ -15,7 +16,7 @@ import {
   type Reporter,
   type ReportOutput,
 } from './reporter.ts'
-import { CheckTally, hasExpectedOutcome, type RunReport } from './run-report.ts'
+import { CheckTally, formatSubject, hasExpectedOutcome, type RunReport } from './run-report.ts'
 
 /**
  * The maximum number of failed runs to list for one scenario. Additional failures are only counted.
@@ -54,7 +55,8 @@ class HtmlReport {
   }
 
   add(report: RunReport): void {
-    const { file, seed, verdict, reasons, failures, reproCommand, stats } = report
+    const { seed, verdict, reasons, failures, reproCommand, stats } = report
+    const file = formatSubject(report)
     const results = this.results.get(file) ?? {
       passed: 0,
       expectedFailures: 0,
@@ -121,7 +123,9 @@ function readSource({ file, etcdVersion }: RunReport): Source | null {
   if (parseFuzzName(file) !== undefined) return {}
   const source = unlessInvalid(() => readCustomScenario(file, etcdVersion))
   // Use the file path as the name, because scenarios in different directories can have the same name.
-  return source === undefined ? null : { ...source, custom: { ...source.custom, name: file } }
+  return source === undefined
+    ? null
+    : { ...source, custom: { ...withoutBases(source.custom), name: file } }
 }
 
 /** @throws {SimError} CLI_PLAYGROUND_NOT_BUILT. */

@@ -10,7 +10,7 @@ import { formatExtensionArgs } from './extensions.ts'
 
 /** The failures in an earlier JSON report. */
 export interface FailedRuns {
-  readonly runs: readonly { readonly file: string; readonly seed: string }[]
+  readonly runs: readonly Pick<RunReport, 'file' | 'seed' | 'etcdVersion'>[]
   /** Files that could not be loaded. */
   readonly invalidFiles: readonly string[]
   /** Injected bugs that were enabled. */
@@ -43,11 +43,11 @@ export function readFailedRuns(path: string): FailedRuns {
       return {
         release,
         seedCount: new Set(runs.map(({ seed }) => seed)).size,
-        runs: failed.map(({ file, seed }) => ({ file, seed })),
+        runs: failed.map(({ file, seed, etcdVersion }) => ({ file, seed, etcdVersion })),
         invalidFiles: invalidFiles.map(({ file }) => file),
         bugs,
         stoppedEarly,
-        etcdVersion: runs.find(({ etcdVersion }) => etcdVersion)?.etcdVersion,
+        etcdVersion: runs.find((run) => run.etcdVersion && !run.isVersionListed)?.etcdVersion,
         extensions: runs[0]?.extensions,
       }
     }
