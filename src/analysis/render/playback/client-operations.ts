@@ -105,11 +105,18 @@ export function listChangedOperations(
     const state = states.findLast(({ seq }) => seq <= untilSeq)
     return state !== undefined && state.seq > afterSeq ? { ...operation, state } : []
   })
-  return changed.filter(({ via, request, state }) => {
-    const later = changed.filter((one) => one.state.seq > state.seq)
-    const isRepeated = later.some((one) => one.request === request && one.state.text === state.text)
-    return !(isRepeated && state.kind === 'failed') && later.every((one) => one.via !== via)
-  })
+  const lastSeqs = new Map<string, number>()
+  for (const { via, state } of changed)
+    lastSeqs.set(via, Math.max(state.seq, lastSeqs.get(via) ?? state.seq))
+  const isRepeated = ({ request, state }: (typeof changed)[number]) =>
+    changed.some(
+      (one) =>
+        one.state.seq > state.seq && one.request === request && one.state.text === state.text,
+    )
+  return changed.filter(
+    (one) =>
+      one.state.seq === lastSeqs.get(one.via) && !(one.state.kind === 'failed' && isRepeated(one)),
+  )
 }
 
 /** Returns `ClientOperation.sender`. A member's name is never used alone, as if etcd had sent the request. */
