@@ -17,9 +17,11 @@ import { startupBenchmark } from './startup.ts'
 import { CASE } from './subprocess.ts'
 import { testsBenchmark } from './tests.ts'
 import { usersBenchmark } from './users/users.ts'
+import { weeksBenchmark } from './weeks.ts'
 
 const BENCHMARKS: readonly Benchmark[] = [
   testsBenchmark,
+  weeksBenchmark,
   usersBenchmark,
   appsBenchmark,
   detectionBenchmark,

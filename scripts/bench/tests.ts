@@ -45,6 +45,28 @@ const CASES: Readonly<Record<string, () => unknown>> = {
         duration: '7d',
       }),
     ),
+  'a week after a removal, with an expectation of the journal': () =>
+    runScenario(
+      scenario({
+        cluster: 3,
+        steps: [{ at: '20s', 'remove-member': 'm3' }],
+        expect: [{ never: { journal: { contains: 'panic' } } }],
+        duration: '7d',
+      }),
+    ),
+  'a week with an isolated follower of 0.4': () =>
+    runScenario(
+      scenario({ ...lostMachine, steps: [{ at: '20s', isolate: 'follower' }], duration: '7d' }),
+    ),
+  'a week with a v2 key that has a TTL, on 3.5': () =>
+    runScenario(
+      scenario({
+        'etcd-version': '3.5',
+        cluster: { size: 3, flags: ['--enable-v2'] },
+        steps: [{ at: '20s', put: { key: '/a', value: 'b', api: 'v2', ttl: 604_000 } }],
+        duration: '7d',
+      }),
+    ),
   'stale-token, extended by a week': () => {
     const stale = loadScenario('scenarios/stale-token.yaml')
     return runScenario({ ...stale, endsAt: stale.endsAt + days(7) })

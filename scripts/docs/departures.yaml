@@ -40,6 +40,12 @@ Membership and bootstrap:
     etcd: Stops them one after the other, and each can be sent several more times. It answers nothing meanwhile
     simulator: Stops them together, after at most one more each
     evidence: source
+  rate-of-endless-retries:
+    direction: neutral
+    when: Elections of etcd 0.4, reconnections or restarts have gone on for over ten minutes
+    etcd: Draws each pause anew. A lone candidate of 0.4 campaigns 3.3 times a second on average
+    simulator: Rounds the pauses and repeats them, so that the period can be skipped. The rate then stays at one value, such as 2.75 or 3.7 elections a second
+    evidence: source
   etcd-2:
     direction: safer
     when: A unit runs `etcd2`, or an image of etcd 2.0 to 3.3

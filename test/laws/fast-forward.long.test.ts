@@ -74,3 +74,24 @@ steps: [{ at: 12s, crash: m2, duration: 2s }]`,
   },
   60_000,
 )
+
+const RESTARTS =
+  'cluster: { size: 1, flags: [--no-such-flag] }\nallow-etcd-failure: true\nduration: 1h'
+
+test.each([
+  ['{ contains: "Aug 10 00:41:" }', false],
+  ['{ matches: "00:4[0-9]:.* Started" }', false],
+  ['{ contains: panic }', true],
+  ['{ matches: "panic|fatal error" }', true],
+])(
+  'a loop is skipped beside never: { journal: %s } only if no line can ever match',
+  (text, skips) => {
+    const comparison = compareWithFullRun(
+      parse(`${RESTARTS}\nexpect: [{ never: { journal: ${text} } }]`),
+    )
+
+    expect(comparison.difference).toBeUndefined()
+    if (skips) expect(comparison.hasSkipped).toBe(true)
+  },
+  60_000,
+)

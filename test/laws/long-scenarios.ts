@@ -98,6 +98,16 @@ const ANY_CLUSTER: Features = {
       duration: `${draft.end - random.between(100, 300)}s`,
     })
   },
+  'unwanted events'(draft, random) {
+    const journal = random.pick([
+      { contains: 'panic' },
+      { matches: 'no such thing|fatal error' },
+      { contains: `term ${random.between(500, 3000)}` },
+      { contains: `Aug 10 00:${random.between(14, 24)}` },
+    ])
+    const never = random.pick([{ journal }, { journal }, { 'exit-code': random.between(0, 2) }])
+    draft.expect.push({ never, since: `${random.pick([30, 200])}s`, on: draft.machine() })
+  },
   tolerance(draft, random) {
     const always = random.pick([{ healthy: true }, { leader: 'any' }])
     draft.expect.push({ always, since: '20s', tolerance: `${random.between(5, draft.end - 100)}s` })
@@ -125,6 +135,7 @@ const SEVERAL_MEMBERS: Features = {
     const state = random.pick(['silent', 'refusing', 'absent', 'hanging'])
     draft.addFault({ host: { host: draft.machine(), state } })
   },
+  'no quorum': (draft) => draft.addFault({ crash: ['m1', 'm2'].slice(0, draft.cluster.size - 1) }),
   removal: (draft) => draft.add(60, { 'remove-member': draft.machine() }),
   wipe: (draft) =>
     draft.add(50, { crash: { machine: draft.machine(), disk: 'wiped' }, duration: '5s' }),
@@ -135,6 +146,12 @@ const ETCD_04: Features = {
     Object.assign(draft.cluster, { size: 4, bootstrap: 'discovery' })
     draft.flags.push('-cluster-active-size=3', `-cluster-remove-delay=${random.between(300, 1200)}`)
     if (random.chance(60)) draft.add(50, { crash: 'm2' })
+  },
+  'endless elections'(draft, random) {
+    draft.cluster.size = random.pick([3, 5])
+    const minority = draft.cluster.size === 3 ? ['m3'] : ['m4', 'm5']
+    const majority = ['m1', 'm2', 'm3'].filter((name) => !minority.includes(name))
+    draft.addFault({ partition: [majority, minority] })
   },
   snapshot: (draft, random) => draft.flags.push(`-snapshot-count=${random.pick([100, 700, 1500])}`),
   'remove delay'(draft, random) {
@@ -185,6 +202,10 @@ const ETCD_3: Features = {
     const commands = ['user add root:p', 'user grant-role root root', 'auth enable']
     for (const [index, etcdctl] of commands.entries()) draft.add(12 + index, { etcdctl })
     draft.add(22, { etcdctl: 'watch /a' })
+  },
+  'endless reconnections'(draft) {
+    draft.add(22, { etcdctl: { run: 'watch /a', to: 'm1', from: 'operator' } })
+    draft.addFault({ crash: 'm1' })
   },
   'idle drop'(draft) {
     draft.add(22, { etcdctl: 'watch /a' })

@@ -25,6 +25,7 @@ import type { Assertion, Scenario } from '../scenario/scenario.ts'
 import { isHistoryAssertion } from '../scenario/timing.ts'
 import { formatOverrun, formatTimeMs } from './assertions/actual.ts'
 import { canMatchKind } from './assertions/history.ts'
+import { mayMatchRepetition } from './assertions/repetition.ts'
 import { describeHealth } from './assertions/state.ts'
 import { describePropertyFailure, LazyClusterView } from './cluster-view.ts'
 import {
@@ -126,15 +127,23 @@ export class PropertyMonitor implements WorldSink {
     if (isOnDemand(event.kind) && this.countsKind(event.kind)) this.emit(record)
   }
 
-  /** Ignores fast-forwarded events, because those for which `countsKind` is true are never skipped. */
+  /** Ignores fast-forwarded events, because those for which `mayCount` is true are never skipped. */
   repeat(): void {}
 
   /** Returns true if an undecided property counts events of this kind. */
   countsKind(kind: string): boolean {
+    return this.someCounts((assertion) => canMatchKind(assertion, kind))
+  }
+
+  /** Returns true if an undecided property may count an event, or a repetition of it. */
+  mayCount(record: TraceRecord<DomainEvent>): boolean {
+    return this.someCounts((one) => mayMatchRepetition(one, record as TraceRecord, this.aliases))
+  }
+
+  private someCounts(counts: (assertion: Assertion) => boolean): boolean {
     return this.watched.some(
       ({ property, isOpen }) =>
-        (isOpen || property.kind === 'eventually') &&
-        property.assertions.some((assertion) => canMatchKind(assertion, kind)),
+        (isOpen || property.kind === 'eventually') && property.assertions.some(counts),
     )
   }
 

@@ -2,9 +2,11 @@ import type { ToleranceTimer } from '../../analysis/invariants/tolerance.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
+import type { DomainEvent } from '../../sim/host/event.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import type { Action } from '../../world/actions/action.ts'
 import type { RunEvents } from '../../world/trace/emitter.ts'
+import type { TraceRecord } from '../../world/trace-record.ts'
 import type { SimulatedWorld } from '../../world/world.ts'
 import type { ScenarioStep } from '../scenario/scenario.ts'
 import type { ExpectationMonitor } from './expectation-monitor.ts'
@@ -228,8 +230,10 @@ export class TimeControl {
       return world.runUntil(stops, { maxEvents, isComplete, by })
     // Idle periods are fast-forwarded unless they contain events that an expectation or a listener
     // needs.
-    const mayEnd = (kind: string) =>
-      monitor.countsKind(kind) || properties.countsKind(kind) || listeners.hasListener(kind)
+    const mayEnd = (record: TraceRecord<DomainEvent>) =>
+      monitor.mayCount(record) ||
+      properties.mayCount(record) ||
+      listeners.hasListener(record.event.kind)
     const unchangedSince = Math.max(0, ...this.timers.map(({ since = 0 }) => since))
     return world.runUntil(stops, { maxEvents, isComplete, by, mayEnd, unchangedSince })
   }

@@ -1,0 +1,45 @@
+// Draws weeks with a lasting fault, for the benchmark `weeks`.
+
+import { Random } from '../../src/base/random.ts'
+import { ETCD_VERSIONS } from '../../src/base/version.ts'
+import type { ScenarioInput } from '../../src/index.ts'
+
+/** Returns a scenario whose title describes it. */
+export function drawWeek(seed: number): ScenarioInput {
+  const random = new Random(`week ${seed}`)
+  const version = random.pick(ETCD_VERSIONS)
+  const size = random.pick([3, 3, 5])
+  const bootstrap = random.pick(['static', 'discovery'])
+  const machines = random.shuffle(Array.from({ length: size }, (_, index) => `m${index + 1}`))
+  const [one, other] = machines
+  const some = machines.slice(0, random.between(1, size - 1))
+  const state = () => random.pick(['refusing', 'silent', 'hanging'])
+  const faults = [
+    { isolate: one },
+    { isolate: 'leader' },
+    { partition: [some, machines.slice(some.length)] },
+    { partition: [[one], [other]] },
+    { 'partition-oneway': { from: one, to: other } },
+    { crash: some },
+    { stop: one },
+    { pause: one },
+    { host: { host: one, state: state() } },
+    { delay: { from: one, to: '*', by: '30ms' } },
+    { 'slow-disk': { machine: one, by: '20ms' } },
+    { 'clock-skew': { machine: one, by: '5s' } },
+    ...(bootstrap === 'discovery' ? [{ at: '0s', discovery: state() }] : []),
+  ]
+  const steps = [
+    ...(version !== '0.4' && random.chance(25) ? [{ at: '15s', etcdctl: 'watch /a' }] : []),
+    { at: '20s', ...random.pick(faults) },
+  ]
+  return {
+    title: `etcd ${version}, ${size} members, ${bootstrap}: ${JSON.stringify(steps)}`,
+    'etcd-version': version,
+    'allow-etcd-failure': true,
+    seed: `${seed}`,
+    cluster: { size, bootstrap },
+    steps: steps.map((step) => ({ ...step, 'allow-failure': true })),
+    duration: '7d',
+  } as ScenarioInput
+}
