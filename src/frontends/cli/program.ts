@@ -136,4 +136,4 @@ const HELP_FOOTER = `
 FILE is a path or the name of a built-in scenario, such as new-cluster.
 walk, inspect journal and inspect trace also accept a file from run --trace.
 Exit codes: 0 success, 1 failed or interrupted, 2 invalid input,
-3 internal error.`
+3 internal error or out of memory.`

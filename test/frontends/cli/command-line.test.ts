@@ -122,7 +122,7 @@ describe('without a command', () => {
       FILE is a path or the name of a built-in scenario, such as new-cluster.
       walk, inspect journal and inspect trace also accept a file from run --trace.
       Exit codes: 0 success, 1 failed or interrupted, 2 invalid input,
-      3 internal error.
+      3 internal error or out of memory.
       "
     `)
   })
@@ -515,7 +515,7 @@ test.skipIf(IS_WINDOWS)('stops reading an endless device file', async () => {
   expect(await etcdsim('run', '/dev/zero')).toEqual({
     code: 2,
     out: '',
-    err: '/dev/zero: The file is more than 4 MiB, but a scenario may be at most 1 MiB. Pass a scenario file, such as scenarios/new-cluster.yaml. [FILE_TOO_LARGE]\n',
+    err: '/dev/zero: The file is larger than the limit of 4 MiB. Pass a scenario or user-data, which may have at most 1 MiB of text. [FILE_TOO_LARGE]\n',
   })
 })
 

@@ -5,6 +5,7 @@ import { describeOtherRelease } from '../../../base/release.ts'
 import { compareStrings } from '../../../base/sorted.ts'
 import { formatShare } from '../../../base/text/format-count.ts'
 import { packageVersion } from '../../../harness/files/package.ts'
+import { readText } from '../../../harness/files/read-file.ts'
 import { parseFuzzName } from '../../../search/clusters/names.ts'
 import { listCoveragePoints } from '../../../search/coverage.ts'
 import { SearchTally } from '../../../search/tally.ts'
@@ -35,7 +36,6 @@ import {
   type RunRecord,
   requireCompleteLines,
 } from '../run/resume-file.ts'
-import { readNdjsonFile } from '../saved-trace.ts'
 import { formatSeedList, includesSeed } from '../seed-range.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
@@ -132,7 +132,7 @@ function readResumeFiles(
 ): readonly ResumeContent[] {
   return findResultFiles(path).flatMap((file) => {
     terminal.files.addInput(file)
-    const text = readNdjsonFile(file)
+    const text = readText(file)
     if (!allowIncomplete) requireCompleteLines(text, file)
     const content = parseResumeFile(text)
     if (content.plans.length > 0) {

@@ -173,6 +173,7 @@ async function runOnce(
   const idle = !isSearch && (isPartial || !isStrict) ? tally.describeIdleExtensions() : []
   const unmet = !isSearch && isPartial ? tally.describeUnmetProperties() : []
   for (const text of [...idle, ...unmet]) terminal.err(`warning: ${text}\n`)
+  if (pool.hasExhaustedHeap()) return 3
   if (loaded.invalidFiles.length > 0) return 2
   return hasPassed ? 0 : 1
 }

@@ -1,4 +1,5 @@
 import type { SetView } from '../../../base/layered-set.ts'
+import { MAX_SIMULTANEOUS_REQUESTS } from '../../../base/limits.ts'
 import { NEVER, type SimTime } from '../../../base/time.ts'
 import { capabilitiesOf } from '../../../base/version.ts'
 import { findIdVariables, REVISION_VARIABLE } from '../../../etcd/etcdctl/id-variables.ts'
@@ -300,6 +301,8 @@ function withRepetition(
   else if (as !== undefined && !isDefaultName(as))
     errors.push(createIssue('SCENARIO_NAMED_REPEAT', [...path, 'as'], {}, 'key'))
   const everyUs = resolveDuration(context, [...path, 'every'], every)
+  if (everyUs === 0 && count > MAX_SIMULTANEOUS_REQUESTS)
+    errors.push(createIssue('SCENARIO_TOO_MANY_AT_ONCE', [...path, 'repeat'], { count }))
   return actions.map((action) =>
     isRequestAction(action)
       ? { ...action, repetition: { step: action.id, index: 0, count, everyUs } }
