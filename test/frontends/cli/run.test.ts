@@ -435,3 +435,11 @@ describe('a trace of another schema', () => {
     expect([code, err.match(/\[TRACE_\w+\]/g)]).toEqual([2, ['[TRACE_OTHER_SCHEMA]']])
   })
 })
+
+longTest('a JSON report does not execute the skipped cycles of a week for their hash', async () => {
+  const text = 'cluster: 3\nsteps: [{ at: 20s, remove-member: m3 }]\nduration: 7d'
+
+  const { out } = await etcdsim('run', writeTempFile('week.yaml', text), '--reporter', 'json')
+
+  expect(JSON.parse(out).runs[0]).toMatchObject({ verdict: 'passed', stats: { traceHash: null } })
+})

@@ -98,11 +98,14 @@ export interface RunStats {
   readonly endedAt: number
   readonly events: number
   readonly fingerprint: string
-  /** Hash of the trace events only. Null if no reporter prints it. */
+  /** Hash of the trace events only. Null if no reporter prints it, or if they exceed `MAX_HASHED_EVENTS`. */
   readonly traceHash: string | null
   /** Wall-clock duration of the run. */
   readonly seconds: number
 }
+
+/** Reading a whole trace executes its skipped cycles, which for a week takes minutes. */
+const MAX_HASHED_EVENTS = 20_000
 
 /** Inputs to a report that the `Run` itself does not hold. */
 export interface RunReportInputs {
@@ -144,7 +147,7 @@ export function createRunReport(run: Run, bare: RunReport, inputs: RunReportInpu
       endedAt: end.at,
       events: end.events,
       fingerprint,
-      traceHash: needsTraceHash ? hashEvents(trace) : null,
+      traceHash: needsTraceHash && trace.length <= MAX_HASHED_EVENTS ? hashEvents(trace) : null,
       seconds,
     },
     reasons,
