@@ -9,7 +9,7 @@ import { ASSERTION_PANIC } from '../../world/processes/failed-assertion.ts'
 import type { SourceLocation } from '../scenario/errors/issues.ts'
 import type { Expectation, Scenario } from '../scenario/scenario.ts'
 import { describeNearest } from './assertions/nearest.ts'
-import type { ExpectationResult } from './expectation-monitor.ts'
+import type { ExpectationResult } from './expectation-result.ts'
 import type { RunView } from './run-view.ts'
 
 /** One reason why a run failed. Plain JSON data. */

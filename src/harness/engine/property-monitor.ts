@@ -28,6 +28,7 @@ import { canMatchKind } from './assertions/history.ts'
 import { mayMatchRepetition } from './assertions/repetition.ts'
 import { describeHealth } from './assertions/state.ts'
 import { describePropertyFailure, LazyClusterView } from './cluster-view.ts'
+import { STATELESS_KINDS } from './expectation-monitor.ts'
 import {
   advanceHistories,
   allHold,
@@ -35,8 +36,7 @@ import {
   evaluateProgress,
   markIfIdle,
   type Progress,
-  STATELESS_KINDS,
-} from './expectation-monitor.ts'
+} from './expectation-result.ts'
 import { endSentence, type RunWarning } from './failure.ts'
 import type { RunView } from './run-view.ts'
 

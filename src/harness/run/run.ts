@@ -22,7 +22,7 @@ import type { ObservedMessage } from '../../world/raft-history.ts'
 import type { RunListener } from '../../world/trace/emitter.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
 import { bugNames } from '../engine/compile.ts'
-import type { ExpectationResult } from '../engine/expectation-monitor.ts'
+import type { ExpectationResult } from '../engine/expectation-result.ts'
 import {
   type FailureFacts,
   listExpectedViolations,

@@ -1,4 +1,4 @@
-import type { ExpectationResult } from '../engine/expectation-monitor.ts'
+import type { ExpectationResult } from '../engine/expectation-result.ts'
 
 /** Counts of the checks that a run performed. */
 export interface RunTotals {

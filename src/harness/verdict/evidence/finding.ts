@@ -1,6 +1,6 @@
 // The files in this folder examine a stopped run for the rules in verdict.ts, and count what it did.
 
-import type { ExpectationResult } from '../../engine/expectation-monitor.ts'
+import type { ExpectationResult } from '../../engine/expectation-result.ts'
 import type { FailureFacts } from '../../engine/failure.ts'
 import type { Simulation } from '../../engine/simulation.ts'
 
