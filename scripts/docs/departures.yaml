@@ -43,7 +43,7 @@ Membership and bootstrap:
   rate-of-endless-retries:
     direction: neutral
     when: Elections of etcd 0.4, reconnections or restarts have gone on for over ten minutes
-    etcd: Draws each pause anew. A lone candidate of 0.4 campaigns 3.3 times a second on average
+    etcd: Draws a new value for each pause. A single candidate of 0.4 campaigns 3.3 times a second on average
     simulator: Rounds the pauses and repeats them, so that the period can be skipped. The rate then stays at one value, such as 2.75 or 3.7 elections a second
     evidence: source
   etcd-2:

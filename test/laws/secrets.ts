@@ -195,7 +195,7 @@ export function writeUserData({ format, pieces, hasDropIn }: Recipe, variant = '
     : `${JSON.stringify(config, null, hasDropIn ? 2 : 0)}\n`
 }
 
-/** Returns the surroundings of each secret in bytes, also inside base64 and gzip. */
+/** Returns the text around each secret in bytes, also inside base64 and gzip. */
 export function findSecrets(bytes: string, depth = 0): readonly string[] {
   const found = [...bytes.matchAll(new RegExp(MARK, 'g'))].map(({ index }) =>
     bytes.slice(Math.max(0, index - 60), index + 20),
