@@ -42,9 +42,9 @@ Membership and bootstrap:
     evidence: source
   rate-of-endless-retries:
     direction: neutral
-    when: Elections of etcd 0.4, reconnections or restarts have gone on for over ten minutes
+    when: Elections, reconnections or restarts have gone on for over ten minutes
     etcd: Draws a new value for each pause. A single candidate of 0.4 campaigns 3.3 times a second on average
-    simulator: Rounds the pauses and repeats them, so that the period can be skipped. The rate then stays at one value, such as 2.75 or 3.7 elections a second
+    simulator: Rounds the pauses and repeats them, so that the period can be skipped. The rate then stays at one value, such as 2.75 or 3.7 elections a second. On 3.x, one election timeout in each minute ends early
     evidence: source
   etcd-2:
     direction: safer

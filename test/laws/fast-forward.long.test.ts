@@ -95,3 +95,18 @@ test.each([
   },
   60_000,
 )
+
+test.each(['3.4', '3.6'])(
+  'two members of %s without a quorum skip their elections',
+  (version) => {
+    const text = `
+etcd-version: "${version}"
+cluster: 5
+steps: [{ at: 10s, crash: [m1, m2, m3], duration: 38m }]
+expect: [{ at: 42m, healthy: true }]
+duration: 42m`
+
+    expect(compareWithFullRun(parse(text))).toEqual({ hasSkipped: true })
+  },
+  120_000,
+)

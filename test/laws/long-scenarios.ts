@@ -106,7 +106,10 @@ const ANY_CLUSTER: Features = {
       { contains: `Aug 10 00:${random.between(14, 24)}` },
     ])
     const never = random.pick([{ journal }, { journal }, { 'exit-code': random.between(0, 2) }])
-    draft.expect.push({ never, since: `${random.pick([30, 200])}s`, on: draft.machine() })
+    draft.expect.push({
+      never: { ...never, on: draft.machine() },
+      since: `${random.pick([30, 200])}s`,
+    })
   },
   tolerance(draft, random) {
     const always = random.pick([{ healthy: true }, { leader: 'any' }])
@@ -136,6 +139,10 @@ const SEVERAL_MEMBERS: Features = {
     draft.addFault({ host: { host: draft.machine(), state } })
   },
   'no quorum': (draft) => draft.addFault({ crash: ['m1', 'm2'].slice(0, draft.cluster.size - 1) }),
+  'endless elections'(draft, random) {
+    draft.cluster.size = Math.max(draft.cluster.size, random.pick([3, 4]))
+    draft.addFault({ partition: [['m1', 'm2'], draft.cluster.size === 3 ? ['m3'] : ['m3', 'm4']] })
+  },
   removal: (draft) => draft.add(60, { 'remove-member': draft.machine() }),
   wipe: (draft) =>
     draft.add(50, { crash: { machine: draft.machine(), disk: 'wiped' }, duration: '5s' }),
@@ -146,12 +153,6 @@ const ETCD_04: Features = {
     Object.assign(draft.cluster, { size: 4, bootstrap: 'discovery' })
     draft.flags.push('-cluster-active-size=3', `-cluster-remove-delay=${random.between(300, 1200)}`)
     if (random.chance(60)) draft.add(50, { crash: 'm2' })
-  },
-  'endless elections'(draft, random) {
-    draft.cluster.size = random.pick([3, 5])
-    const minority = draft.cluster.size === 3 ? ['m3'] : ['m4', 'm5']
-    const majority = ['m1', 'm2', 'm3'].filter((name) => !minority.includes(name))
-    draft.addFault({ partition: [majority, minority] })
   },
   snapshot: (draft, random) => draft.flags.push(`-snapshot-count=${random.pick([100, 700, 1500])}`),
   'remove delay'(draft, random) {

@@ -35,6 +35,7 @@ import { logRaftLine } from '../logger.ts'
 import { profileOf } from '../profile.ts'
 import type { TransportReport } from '../transport/state.ts'
 import { enqueueBatch, runApplyLoop } from './apply-loop.ts'
+import { alignEndlessElections } from './endless-elections.ts'
 import {
   emitAppendedEntries,
   emitQueuedChanges,
@@ -54,7 +55,11 @@ import { persistReady, receiveSnapshot } from './storage.ts'
 /** Timer for the next tick on which Raft will act. */
 export const TICK_TIMER = 'raft-tick'
 
-export const INITIAL_TICKER = { done: 0, armedTick: Number.POSITIVE_INFINITY } as const
+export const INITIAL_TICKER = {
+  done: 0,
+  armedTick: Number.POSITIVE_INFINITY,
+  leaderlessSinceUs: null,
+} as const
 
 /** Starts counting ticks from the current time. */
 export function startTicker(server: RaftMember, system: System): void {
@@ -111,6 +116,7 @@ function armTicker(server: RaftMember, system: System): void {
   const { ticker, stall } = server.driver
   // The timer is set again when the loop resumes.
   if (stall !== null) return
+  alignEndlessElections(server, system)
   const dueTick = ticker.done + ticksUntilDue(raft)
   if (dueTick === ticker.armedTick) return
   ticker.armedTick = dueTick

@@ -133,6 +133,8 @@ export interface Ticker {
   done: number
   /** The tick that the timer is set for, or Infinity if it is not set. */
   armedTick: number
+  /** Monotonic time since which the member has known no leader, or null. */
+  leaderlessSinceUs: Micros | null
 }
 
 /** A wait of the `Ready` loop, during which it neither sends messages nor ticks. */
