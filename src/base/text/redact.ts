@@ -14,6 +14,16 @@ const ASSIGNMENT = new RegExp(
   'gi',
 )
 
+/**
+ * What precedes the host in `scheme://user:password@host`. People leave a slash in a password
+ * unescaped, which then differs from a path only in that it follows no port.
+ */
+const USER_INFO =
+  /(?<=:\/\/)([^\s:/@"']*)(:(?!\d+\/)[^\s"',]{0,500}?)?(?=@(?!sha256:)[^\s@/"']*(?:[\s/"']|$))/g
+
+/** Anything else in the place of a user may be a token. */
+const PLAIN_USER = /^(?:[a-z_.-]{0,16}|REDACTED)$/
+
 /** The password in `scheme://user:password@host` and in etcdctl's `--user=user:password`. */
 const USER_PASSWORD =
   /((?::\/\/|-user[= ]|(?:ETCDCTL|DISCOVERY)_USER[=:] ?|\s-u )["']?(?!\d+:\d+\s)[^\s:/@"']+:)(?:[^\s/"']+(?=@)|(?<!\/\/[^\s/]*)[^\s"']+)/g
@@ -30,6 +40,10 @@ const PRIVATE_KEY = /(?<=-----BEGIN [A-Z ]*PRIVATE KEY-----)[^-]*/g
 export const redactCredentials = (text: string): string =>
   text
     .replace(PRIVATE_KEY, (body) => body.replace(/[\w+/=]{8,}/g, REDACTED))
+    .replace(USER_INFO, (_, user: string, password?: string) => {
+      const name = PLAIN_USER.test(user) ? user : REDACTED
+      return password === undefined ? name : `${name}:${REDACTED}`
+    })
     .replace(USER_PASSWORD, `$1${REDACTED}`)
     .replace(ADDRESS_PASSWORD, `$1${REDACTED}`)
 

@@ -31,7 +31,7 @@ export interface OutputFile {
   readonly example?: string
   /** Whether claiming the file creates its directory. Default: the directory must exist. */
   readonly createsDirectory?: boolean
-  /** For an output that is a scenario: whether an existing one is an earlier version of it. Default: never. */
+  /** For an output that is a scenario: whether the existing file is an earlier version of it. It replaces no other. */
   readonly isEarlierVersion?: (existing: OwnDocument) => boolean
 }
 
@@ -136,12 +136,12 @@ function throwConflict({ path, example }: OutputFile, other: FileUse): never {
 }
 
 function requireReplaceable({ path, example, isEarlierVersion }: OutputFile): void {
-  if (tryStat(path) === undefined || isStream(path)) return
+  if (!tryStat(path)?.size || isStream(path)) return
   const existing = readOwnDocument(toRealPath(path))
-  if (existing === undefined || isEarlierVersion?.(existing)) return
+  if (isEarlierVersion ? isEarlierVersion(existing ?? {}) : existing === undefined) return
   throwIssue({
     code: 'CLI_FILE_EXISTS',
-    message: `Writing "${path}" would replace a scenario or user-data.`,
+    message: `Writing "${path}" would replace a file of your own.`,
     hint: `Name the file to write, as in \`${example}\`, or remove this one first.`,
   })
 }

@@ -106,7 +106,6 @@ describe.skipIf(IS_WINDOWS)('a command exits with 2 and changes no file', () => 
     'run @/a.yaml --trace @/linked',
     'run --failed @/run.json --reporter json=@/run.json',
     'run @/outdated.yaml --update --reporter json=@/outdated.yaml',
-    'run @/out/shrunk-1/shrunk.yaml --output @/out',
     'fuzz @/a.yaml --runs 1 --reporter html=@/soft',
     'merge-reports @/part.ndjson --reporter junit=@/part.ndjson',
     'merge-reports @/part.ndjson --reporter html=@/ud.yaml',

@@ -19,6 +19,8 @@ test.each<[string, string | Buffer]>([
   ['user-data-with-mark', '\ufeff#cloud-config\nhostname: a\n'],
   ['user-data-in-utf-16', Buffer.from('\ufeff#cloud-config\n', 'utf16le')],
   ['user-data.gz', gzipSync('#cloud-config\n')],
+  ['steps.ndjson', '{"at":"1s","crash":"m1"}\r\n{"at":"2s","boot":"m1"}\r\n'],
+  ['cluster.test.ts', 'export {}\n'],
   ['boot-script', '#!/bin/sh\netcd\n'],
   ['node.tmpl', 'variant: flatcar\nversion: 1.0.0\n'],
   ['ignition.json', '{"ignition":{"version":"3.3.0"}}'],
@@ -32,7 +34,7 @@ test.each<[string, string | Buffer]>([
   ])
     expect(await etcdsim(...args)).toMatchObject({
       code: 2,
-      err: expect.stringContaining('would replace a scenario or user-data'),
+      err: expect.stringContaining('would replace a file of your own'),
     })
   expect(readFileSync(path)).toEqual(Buffer.from(content))
 })
@@ -63,6 +65,18 @@ longTest('a recording replaces an earlier one, unless that has been made a test'
   expect([await record(), await record()]).toEqual([0, 0])
   writeTempFile('session.yaml', `${readFileSync(path, 'utf8')}expect: [{ at: 0s, healthy: false }]`)
   expect(await record()).toBe(2)
+  writeTempFile('session.yaml', 'Some notes')
+  expect(await record()).toBe(2)
+})
+
+test('shrinking keeps a file of the user that is where the shrunk one would be', async () => {
+  mkdirSync(join(folder, 'own/shrunk-1'), { recursive: true })
+  const path = writeTempFile('own/shrunk-1/shrunk.yaml', FAILING)
+
+  const { err } = await etcdsim('run', path, '--output', join(folder, 'own'))
+
+  expect(err).toContain('shrunk-1-2/shrunk.yaml')
+  expect(readFileSync(path, 'utf8')).toBe(FAILING)
 })
 
 test('a shrunk file replaces only the saved failure of the same scenario', async () => {

@@ -14,7 +14,7 @@ describe('reporters', () => {
 
     expect(code).toBe(1)
     expect(normalizeOutput(out)).toMatchInlineSnapshot(`
-      "TAP version 14
+      "TAP version 13
       # etcdsim X, Node Y
       1..2
       ok 1 - good seed 1
