@@ -157,8 +157,58 @@ test.each(
   expect(listIssues(reduceUserData(userData))).toEqual(listIssues(userData))
 })
 
+const withHelper = (lines: string) => butane(START, {}, `Type=oneshot\n${lines}`)
+const FROM_FILE = `${DOCKER} --env-file /e ${IMAGE}`
+const BAD_SETTING = 'ETCD_HEARTBEAT_INTERVAL=5000\n'
+
 test.each(
   Object.entries({
+    'a variable that names the data': withHelper(
+      `Environment=DIR=/var/lib/etcd X=${WORD}\nExecStart=/bin/rm -rf $DIR $X $${WORD}`,
+    ),
+    'a variable that names the unit': withHelper(
+      `Environment=UNIT=kv\nExecStart=/bin/systemctl restart \${UNIT}.service`,
+    ),
+    'a rare verb of systemctl': withHelper('ExecStart=/bin/systemctl try-reload-or-restart kv'),
+    'a command right after a password': withHelper(
+      `ExecStart=/bin/sh -c "PASSWORD=${WORD};etcdctl defrag"`,
+    ),
+    'an image in a registry with digits': withHelper(
+      'ExecStart=/bin/nerdctl run registry01.example.com/etcd:v3.5.1 etcd',
+    ),
+    'a manifest with such an image': butane('Type=oneshot\nExecStart=/bin/true', {
+      '/a.yaml': 'image: registry01.example.com/etcd-amd64:3.5\n',
+    }),
+    "a bad option in one machine's file": butane(`EnvironmentFile=/%H.env\n${START} $OPTS`, {
+      '/m1.env': `OPTS=--unknown\nPASSWORD=${WORD}\n`,
+    }),
+    'a semicolon in a file for Docker': butane(FROM_FILE, { '/e': `; see ${WORD}\n` }),
+    'a backslash in a file for Docker': butane(FROM_FILE, {
+      '/e': `PASSWORD=${WORD}\\\n${BAD_SETTING}`,
+    }),
+  }),
+)('keeps the failure that %s causes', (_, userData) => {
+  const [reduced, original] = runBoth(userData)
+
+  expect(findSecrets(reduceUserData(userData))).toEqual([])
+  expect(verdictOf(reduced)).toEqual(verdictOf(original))
+  expect(verdictOf(reduced)).not.toEqual(verdictOf(runBoth(butane(START))[0]))
+})
+
+test.each(
+  Object.entries({
+    "one machine's environment file": butane(`EnvironmentFile=/%H.env\n${START}`, {
+      '/m1.env': 'ETCD_HEARTBEAT_INTERVAL=150\n',
+    }),
+    "one machine's configuration file": butane('ExecStart=/usr/bin/etcd --config-file /%H.yml', {
+      '/m1.yml': 'name: "a #1"\ndata-dir: /var/lib/etcd\n',
+    }),
+    'a comment that is continued': butane(`EnvironmentFile=/e\n${START}`, {
+      '/e': `# a \\\n${BAD_SETTING}`,
+    }),
+    'a volume with a random name': butane(
+      `ExecStartPre=/bin/mkdir -p /srv/Certs2024x\n${DOCKER} --mount type=bind,source=/srv/Certs2024x,target=/c ${IMAGE}`,
+    ),
     'variables that etcd does not read': butane(
       `Description=etcd3cluster\nEnvironment=GOMAXPROCS=2 REGION=eu-west-1 ETCD_NAEM=a\n${START}`,
     ),

@@ -7,7 +7,7 @@ import { baseName, matchesGlob } from '../../../machine/image/paths.ts'
 import { ETCD_IMAGE } from '../../../machine/init/container.ts'
 import { listDataDirs } from '../../../machine/init/interference.ts'
 import { WRAPPERS } from '../../../machine/init/omission.ts'
-import { listUnitEtcds, readSetup, SPECIFIERS } from '../../../machine/init/setup.ts'
+import { ADDRESS, listUnitEtcds, readSetup, SPECIFIERS } from '../../../machine/init/setup.ts'
 import { mayStartEtcd } from '../../../machine/init/skipped.ts'
 import { listAssignments, listCommands } from '../../../machine/init/unit-commands.ts'
 import { isUnreadable } from '../../../machine/systemd/environment-file.ts'
@@ -62,7 +62,9 @@ export class ContentReducer {
   private readonly etcdUnitFiles: ReadonlySet<string>
   /** The files of the units whose commands are no items of `allow-skipped`. */
   private readonly helperFiles: ReadonlySet<string>
+  /** Patterns for the environment files of systemd, and for those of containers. */
   private readonly environmentFiles: readonly string[]
+  private readonly containerFiles: readonly string[]
   /** Base names, because a container may see a file in another directory. */
   private readonly configFiles: readonly string[]
   /** The variables that etcd's command expands, that etcd or a shown command gets, and that are passed as a secret. */
@@ -84,21 +86,32 @@ export class ContentReducer {
     )
     const commands = assignments.flatMap((one) => listCommands(one, one.unit, files))
     const options = commands.map(({ args }) => args.join(' ')).join('\n')
+    // Each machine may read a file of its own, such as `%H.env`.
+    const standIns = (
+      assignments
+        .map(({ value }) => value)
+        .join('\n')
+        .match(/%[Hlm]/g) ?? []
+    ).map((one) => resolveSpecifiers(one, '', SPECIFIERS) ?? one)
+    const toPattern = (path: string) =>
+      [ADDRESS, ...standIns].reduce((pattern, one) => pattern.replaceAll(one, '*'), path)
     this.environmentFiles = [
       '/etc/environment',
       ...units.flatMap((unit) => unit.environmentFiles.map((path) => path.replace(/^-/, ''))),
-      ...(options.match(/(?<=env-file[= ])\S+/g) ?? []),
-    ]
+    ].map(toPattern)
+    this.containerFiles = (options.match(/(?<=env-file[= ])\S+/g) ?? []).map(toPattern)
     this.configFiles = etcds
       .flatMap(({ args, env, settingFiles = [] }) => [
         '/etc/etcd/etcd.conf',
         ...['config-file', 'config', 'peers-file'].map((flag) => readSetting(flag, args, env)),
         settingFiles.find(({ flag }) => flag === 'config-file')?.hostPath,
       ])
-      .flatMap((path) => (path === undefined ? [] : baseName(path)))
+      .flatMap((path) => (path === undefined ? [] : toPattern(baseName(path))))
     this.names = new Set([
       ...[...files.keys()].map(baseName),
       ...[...files.keys(), ...listDataDirs(units, files)].map(rootOf),
+      ...(options.match(/(?<=\s(-v|--volume)[= ]|[ ,=](source|src)=)\/[^\s/:,]+/g) ?? []),
+      ...commands.flatMap(({ environment }) => [...environment.keys()].map((name) => `$${name}`)),
       ...units.flatMap(({ name }) => [name, name.replace('.service', '')]),
       ...(options.match(/(?<=--name[= ])\S+|(?<=(-v|--volume)[= ])[\w.-]+(?=:)/g) ?? []),
     ])
@@ -121,13 +134,15 @@ export class ContentReducer {
     if (TABLE.test(path)) return maskCommand(withoutComments(text), this.names)
     const isScript = text.startsWith('#!')
     const looksLike = (pattern: RegExp) => !this.hasEtcd && !isScript && pattern.test(text)
-    if (
-      this.environmentFiles.some((one) => matchesGlob(one, path)) ||
-      looksLike(/^[A-Z_]+=[^=\s]/m)
-    )
+    const isIn = (patterns: readonly string[], name = path) =>
+      patterns.some((one) => matchesGlob(one, name))
+    if (isIn(this.environmentFiles) || looksLike(/^[A-Z_]+=[^=\s]/m))
       return this.reduceEnvironmentFile(text)
-    if (this.configFiles.includes(baseName(path)) || looksLike(ETCD_CONFIG))
-      return text.replace(/(^|[ \t])#.*/gm, '$1#').replace(/.+/g, (line) => {
+    // A container's variable ends with its line.
+    if (isIn(this.containerFiles))
+      return text.replace(/.+/g, (line) => this.reduceEnvironmentFile(line))
+    if (isIn(this.configFiles, baseName(path)) || looksLike(ETCD_CONFIG))
+      return text.replace(/("[^"\n]*")|(?<!\S)(#).*/g, '$1$2').replace(/.+/g, (line) => {
         const [, key = 'token'] = /^\s*([\w-]+):/.exec(line) ?? []
         const isRead = isEtcdSetting(key) || key === 'token' || key === 'endpoints'
         return isRead ? maskSettings(line) : maskCommand(line, this.names)
@@ -195,7 +210,9 @@ export class ContentReducer {
   }
 
   private reduceEnvironmentFile(text: string): string {
-    return withoutComments(text).replace(ENVIRONMENT_LINE, (line, start?: string, value = '') => {
+    // A backslash continues a comment, and Docker does not take ";" for one.
+    const bare = text.replace(/^([ \t]*#).*?(\\?)$/gm, '$1$2')
+    return bare.replace(ENVIRONMENT_LINE, (line, start?: string, value = '') => {
       // Docker refuses a line that has a space before any "=".
       if (start === undefined) return line.replace(/[^\s=]+/g, (word) => this.dropWord(word))
       const name = /[\w.-]+(?=\s*=)/.exec(start)?.[0] ?? ''
@@ -207,8 +224,11 @@ export class ContentReducer {
   private reduceCommand(value: string, path: string, reduce = this.reduceVariable): string {
     const [program = '', ...words] = splitCommand(value)
     if (this.isUnread(value, path)) {
-      const args = words.map((word) => this.dropWord(word).replace(/.*\s.*/, '"$&"'))
-      return [program, ...args].join(' ').replace(/( REDACTED(?!\S))+/g, ` ${REDACTED}`)
+      const kept = [program, ...words.map((word) => this.dropWord(word))]
+      return kept
+        .map((word) => word.replace(/.*\s.*/, '"$&"'))
+        .join(' ')
+        .replace(/( REDACTED(?!\S))+/g, ` ${REDACTED}`)
     }
     const isEtcd = this.runsEtcd(value, path)
     const reduceOption = (name: string, text: string) =>

@@ -6,7 +6,7 @@ import { baseName } from '../../../machine/image/paths.ts'
 import { ACTS_ON_CLUSTER } from '../../../machine/init/interference.ts'
 import { findKnownFlags } from '../known-flags.ts'
 
-/** The names that user-data gives to its files, units, containers and volumes, and the roots of its paths. */
+/** The names that user-data gives to its files, units, containers, volumes and `$VARIABLES`, and the roots of its paths. */
 export type Names = ReadonlySet<string>
 
 /** Names of secrets in user-data, which in a report could be those of an application's keys. */
@@ -47,13 +47,17 @@ export const isHarmless = (value: string): boolean => /^(|true|false)$/.test(val
 const VALUE = String.raw`(?!\$\$?\()(\\?"[^\s"][^"\n]*"|'[^\s'][^'\n]*'|["']?(?:[^\s"'\\;&|)]|\\[^\s"']|[;&|)](?![\s;&|"']|$))+)`
 const GAP = String.raw`(?:[ \t]|\\\r?\n)+`
 
+const PROGRAM =
+  /^((\/usr)?\/s?bin\/)?(etcdctl|systemctl|docker|podman|ip6?tables|nft|p?kill(all)?)$/
+
 /** Replaces a match of `VALUE`. Its quotes stay, because they decide how the rest of a command is split. */
 function maskValue(value: string): string {
   const quote = /^\\?["']/.exec(value)?.[0] ?? ''
   const end = value.endsWith(quote) ? quote : ''
-  return isHarmless(value.slice(quote.length, value.length - end.length))
-    ? value
-    : quote + REDACTED + end
+  if (isHarmless(value.slice(quote.length, value.length - end.length))) return value
+  // In a script, another command may follow without a space.
+  const [tail = '', next = ''] = /[;&|`]([^;&|`]+)$/.exec(value) ?? []
+  return quote + REDACTED + (PROGRAM.test(next) ? tail : end)
 }
 
 /** Masks the values in `--name value`, `NAME=value` and `name: value`. */
@@ -104,7 +108,10 @@ const WORD = new RegExp(
  * secret, and each word that looks random.
  */
 export function maskCommand(text: string, names: Names = new Set()): string {
-  const maskWord = (word: string) => (looksRandom(word) && !names.has(word) ? REDACTED : word)
+  const maskWord = (word: string) =>
+    looksRandom(word) && !names.has(word)
+      ? REDACTED + (/\/(bin\/)?etcd(2|ctl)?$/.exec(word)?.[0] ?? '')
+      : word
   return maskNamed(text, isSecretName)
     .replace(PASSWORD_HASH, REDACTED)
     .replace(UNNAMED, (_, start: string, value: string) => start + maskValue(value))
@@ -118,7 +125,7 @@ export function maskCommand(text: string, names: Names = new Set()): string {
 
 /** The words that `findSkipped`, `chooseImage` and the model of containers look for in any file. */
 const KEYWORD =
-  /^([\w./-]*\/)?(etcd(2|ctl|utl|-wrapper|-member)?|systemctl|docker|podman|p?kill(all)?)$|^(coreos|packages|(run|boot)cmd|exec|run|rm|remove|prune|volume|container|[iI]mage|stop|pause|(try-|reload-or-)?(re)?start|(un)?mask|(re)?(en|dis)able)$|^[\w@.-]+\.(service|target|socket)$|^([\w-]+@)?%\w(\.service)?$|^[\w-]*(cert|key|ca|CERT|KEY|CA).(file|FILE)$|^(\$\{?)?(ETCD|COREOS|AFTERBURN)_[A-Z\d_]+\}?$|^\$\{\w+\}$|^\$(private|public)_ipv[46]$/
+  /^([\w./-]*\/)?(etcd(2|ctl|utl|-wrapper|-member)?|systemctl|docker|podman|p?kill(all)?)$|^(coreos|packages|(run|boot)cmd|exec|run|rm|remove|prune|volume|container|[iI]mage|(cond)?stop|pause|(cond|try-)?(reload-or-)?(try-)?(re)?start|(un)?mask|(re)?(en|dis)able)$|^[\w@.-]+\.(service|target|socket)$|^([\w-]+@)?%\w(\.service)?$|^[\w-]*(cert|key|ca|CERT|KEY|CA).(file|FILE)$|^(\$\{?)?(ETCD|COREOS|AFTERBURN)_[A-Z\d_]+\}?$|^\$\{\w+\}$|^\$(private|public)_ipv[46]$/
 
 const SEPARATOR = String.raw`\s'"\x60;|&()<>=,:\\`
 const PART = new RegExp(`(?<!\\w)(${PUBLIC})|[^${SEPARATOR}]+`, 'gi')
@@ -131,7 +138,10 @@ const DROPPED_RUN = new RegExp(
 function findNeededPart(word: string, names: Names): string | undefined {
   if (KEYWORD.test(word) || isPath(word, names)) return word
   if (names.has(baseName(word))) return baseName(word)
-  const stem = looksRandom(word) ? undefined : /etcd|flatcar|podman|docker/i.exec(word)?.[0]
+  if (names.has(word.replace(/^\$\{(\w+)\}(\.service)?$/, '$$$1'))) return word
+  // A key may contain a stem by chance, but hardly at the start of one of its parts.
+  const stems = looksRandom(word) ? /(?<=^|[/.-])etcd/ : /etcd|flatcar|podman|docker/i
+  const stem = stems.exec(word)?.[0]
   return ACTS_ON_CLUSTER.exec(word)?.[0] ?? (stem && `${stem}-${REDACTED}`)
 }
 
