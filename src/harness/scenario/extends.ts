@@ -12,6 +12,7 @@ import {
 } from '../../base/text/yaml.ts'
 import { createIssue, type DocumentPath, type ScenarioIssue } from './errors/issues.ts'
 import { type FileReader, readIncludedFile, resolvePath } from './included-file.ts'
+import { listUserData } from './reduce/scenario-text.ts'
 import { readStepsFile } from './steps-file.ts'
 import {
   locateIssues,
@@ -36,10 +37,16 @@ const FILE_NAMES =
  *
  * @throws {SimError} SCENARIO_BAD_BASE, and the issues of a base that cannot be read or parsed.
  */
-export const mergeBases = (document: WrittenDocument, files: FileReader): WrittenDocument =>
-  findYamlEntry(document.tree, 'extends') === undefined
-    ? document
-    : { ...document, tree: loadLayers(document, '', [document.source?.file ?? ''], files) }
+export function mergeBases(document: WrittenDocument, files: FileReader): WrittenDocument {
+  if (findYamlEntry(document.tree, 'extends') === undefined) return document
+  const { source: { file } = { file: '' }, text } = document
+  const tree = loadLayers(document, '', [file], files)
+  if (findYamlEntry(tree, 'allow-skipped') === undefined) return { ...document, tree }
+  // An item may have a secret of the user-data in another file. Read all again, to keep it out of code frames.
+  const userData = listUserData(toPlainValue(tree))
+  const own = text === undefined ? document : readWrittenDocument(file, text, files.read, userData)
+  return { ...own, tree: loadLayers(own, '', [file], files, userData) }
+}
 
 /**
  * @param name The path of the document, relative to the scenario. Empty for the scenario itself.
@@ -50,6 +57,7 @@ function loadLayers(
   name: string,
   chain: readonly string[],
   files: FileReader,
+  userData?: readonly string[],
 ): YamlNode {
   const { tree, source } = document
   const errors: ScenarioIssue[] = []
@@ -80,13 +88,14 @@ function loadLayers(
     reject(`the files extend each other: ${[...chain, file].join(' -> ')}`, 'Remove one "extends".')
   const text = readIncludedFile({ errors }, ['extends'], path, (one) => files.read(one) ?? '')
   if (text === undefined) return fail()
-  const base = text === '' ? undefined : readWrittenDocument(file, text)
+  const base =
+    text === '' ? undefined : readWrittenDocument(file, text, userData && files.read, userData)
   if (base?.tree.kind !== 'map')
     return reject(
       `the base "${file}" ${base ? 'is not a scenario' : 'does not exist, or is empty'}`,
       `Name a file with keys such as "cluster", relative to ${source ? 'this file' : 'the working directory'}.`,
     )
-  const inherited = loadLayers(base, path, [...chain, file], files)
+  const inherited = loadLayers(base, path, [...chain, file], files, userData)
   return merge(omitKeys(inherited, OWN_KEYS), own)
 }
 

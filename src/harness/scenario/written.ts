@@ -20,6 +20,8 @@ export interface WrittenDocument {
   readonly tree: YamlNode
   /** Undefined for a JavaScript object. */
   readonly source?: SourceText
+  /** The text of the file with its secrets, which `source` does not have. */
+  readonly text?: string
 }
 
 /** Some editors write a BOM. It is invisible, so it must not count as a column. */
@@ -27,20 +29,22 @@ export const stripByteOrderMark = (text: string): string => text.replace(/^\ufef
 
 /**
  * @param read Reads user-data, by which the secrets in items of `allow-skipped` are recognized.
+ * @param userData See `reduceScenarioText`.
  * @throws {SimError} with the `TEXT_*` and `YAML_*` issues.
  */
 export function readWrittenDocument(
   file: string,
   text: string,
   read: (file: string) => string | undefined = () => undefined,
+  userData?: readonly string[],
 ): WrittenDocument {
   const written = createSourceText(file, stripByteOrderMark(text))
   const { document: tree, issues } = parseYaml(written)
   // Code frames are taken from this text.
-  const source = createSourceText(file, reduceScenarioText(written.text, read))
+  const source = createSourceText(file, reduceScenarioText(written.text, read, undefined, userData))
   if (issues.length > 0)
     throw new SimError(issues.map((one) => withFrameFrom(written, source, one)))
-  return { tree, source }
+  return { tree, source, text }
 }
 
 const NOWHERE: YamlSpan = { from: 0, to: 0, line: 1, column: 1 }

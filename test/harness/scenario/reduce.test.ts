@@ -244,6 +244,21 @@ describe('an item of allow-skipped', () => {
     expect(findSecrets(JSON.stringify(scenario) + serializeScenario(scenario).yaml)).toEqual([])
   })
 
+  test.each([
+    ['a base', 'ITEMS\nbad: 1\n', ''],
+    ['a file that inherits the user-data', '', 'ITEMS\nbad: 1\n'],
+  ])('has no secret in a code frame of %s', (_, inBase, inOwn) => {
+    const items = `allow-skipped: ["${masked.replace('REDACTED', WORD)}"]`
+    const files = new Map([
+      ['lib/base.yaml', toText('node.conf') + inBase.replace('ITEMS', items)],
+      ['lib/node.conf', userData],
+    ])
+    const text = `extends: lib/base.yaml\n${inOwn.replace('ITEMS', items)}`
+    const issues = lintDocument('a.yaml', text, { read: (name) => files.get(name) })
+
+    expect(issues[0]?.excerpt).toContain(masked)
+  })
+
   test('does not match other arguments', () => {
     const { failures } = runScenario(load(userData, { 'allow-skipped': [`${masked} --force`] }))
 

@@ -80,16 +80,18 @@ function findScalars(node: YamlNode, key: string, isInside = false): readonly Ya
  * Returns a scenario's text without secrets. Every line keeps its number.
  *
  * @param rename - Returns the name under which the result refers to a file of user-data.
+ * @param inherited - The values of all `user-data` keys, if the text is one of several that are merged.
  */
 export function reduceScenarioText(
   text: string,
   read: Read,
   rename = (file: string) => file,
+  inherited?: readonly string[],
 ): string {
   if (!/user-data|allow-skipped/.test(text)) return text
   const { document } = parseYaml(createSourceText('', text))
   const userData = findScalars(document, 'user-data')
-  const values = userData.map(({ raw }) => raw)
+  const values = inherited ?? userData.map(({ raw }) => raw)
   const toEdit = ({ at, raw }: YamlScalar, value: string) => ({ ...at, text: raw, value })
   const edits = [
     ...userData.map((one) =>
