@@ -8,6 +8,8 @@ import { formatEtcdsimCommand } from '../../harness/files/launch.ts'
 import { expandScenarioArgument, loadScenarioArgument } from '../../harness/files/load-scenario.ts'
 import { requireNeeds } from '../../harness/run/needs.ts'
 import { isScenario, type ScenarioArgument } from '../../harness/scenario/build.ts'
+import { reduceUserData } from '../../harness/scenario/reduce/reduce.ts'
+import { listUserData } from '../../harness/scenario/reduce/scenario-text.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { deadlineOf, lastActionAt } from '../../harness/scenario/timing.ts'
 import { isClusterUp } from '../../interop/apps/cluster.ts'
@@ -116,7 +118,7 @@ function findUpTime(run: Simulation): SimTime {
 const toInput = (argument: ScenarioArgument) =>
   expandScenarioArgument(typeof argument === 'number' ? { cluster: argument } : argument)
 
-/** Keeps the notation of the argument, unless it includes files. */
+/** Keeps the notation of the argument, unless it includes files, or user-data that may have secrets. */
 function toDocument(argument: ScenarioArgument): ScenarioDocument {
   const resolved = loadScenarioArgument(argument)
   if (isScenario(argument)) return documentFromScenario(resolved)
@@ -130,7 +132,8 @@ function toDocument(argument: ScenarioArgument): ScenarioDocument {
   const duration = given.duration ?? formatDuration(lastAt + DEFAULT_TAIL_US)
   const input = { ...given, duration }
   const document = { input, identity: { name: 'check', file: null }, edits: [], files: new Map() }
-  return unlessInvalid(() => resolveDocument(document))
+  const isReduced = listUserData(input).every((text) => reduceUserData(text) === text)
+  return isReduced && unlessInvalid(() => resolveDocument(document))
     ? document
     : documentFromScenario(loadScenarioArgument(input))
 }
