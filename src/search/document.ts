@@ -69,7 +69,11 @@ export function documentFromText(written: string, options: ParseOptions): Scenar
   // An edit may remove the user-data that implies the version.
   const isImplied = !('etcd-version' in input) && hasUserData(parsed)
   const needsVersion = isImplied || parsed.isVersionOverridden
-  return edit(document, needsVersion ? [set(['etcd-version'], etcdVersion)] : [])
+  // It may also remove the user-data by which the secret in an item is recognized.
+  const items = (parsed.allowedSkips ?? []).flatMap(({ item }, index) =>
+    item === input['allow-skipped']?.[index] ? [] : set(['allow-skipped', index], item),
+  )
+  return edit(document, [...(needsVersion ? [set(['etcd-version'], etcdVersion)] : []), ...items])
 }
 
 export function documentFromScenario(resolved: Scenario): ScenarioDocument {

@@ -10,6 +10,7 @@ import { reduceUserData } from '../../../src/harness/scenario/reduce/reduce.ts'
 import { reduceScenarioFiles } from '../../../src/harness/scenario/reduce/scenario-text.ts'
 import { serializeScenario } from '../../../src/harness/scenario/serialize/serialize.ts'
 import { type Run, runScenario } from '../../../src/index.ts'
+import { documentFromText, edit, formatDocument, remove } from '../../../src/search/document.ts'
 import { findSecrets, MARK } from '../../laws/secrets.ts'
 
 const WORD = `${MARK}word`
@@ -257,6 +258,14 @@ describe('an item of allow-skipped', () => {
     const issues = lintDocument('a.yaml', text, { read: (name) => files.get(name) })
 
     expect(issues[0]?.excerpt).toContain(masked)
+  })
+
+  test('has no secret once shrinking has removed the user-data', () => {
+    const text = toText('node.conf', { 'allow-skipped': [masked.replace('REDACTED', WORD)] })
+    const document = documentFromText(text, { file: 'a.yaml', read: () => userData })
+    const { yaml } = formatDocument(edit(document, [remove(['machines', 0, 'user-data'])]))
+
+    expect(yaml).toContain(masked)
   })
 
   test('does not match other arguments', () => {
