@@ -87,6 +87,7 @@ const BEFORE_SECRET = [
   String.raw`\b(?:login|sshpass|mysql\w*)\b[^;&|]{0,200}?\s-p(?:=|${GAP})?`,
   String.raw`\bredis-cli\b[^;&|]{0,200}?\s-a${GAP}`,
   String.raw`\bvault (?:login|operator unseal) +(?!-)`,
+  String.raw`\b(?:put|set|mk) +/[\w./-]*(?:pass\w*|secret|token|key) +`,
   String.raw`\buser (?:add|passwd) +["']?[\w.-]+:`,
   String.raw`\b(?:echo|printf(?: +["']?%s\S*)?)(?: +-\w+)* +(?=[^\s=]+ *(?:\||>(?!&)))`,
   String.raw`(?<=https?://[^\s"']{1,500})[?&][\w-]+=(?!true\b|false\b|\d{1,6}\b)`,
