@@ -21,8 +21,11 @@ function listRoutes(run: RunView, from: string, to: string): readonly Route[] {
 }
 
 function listObstacles(run: RunView, routes: readonly Route[]): readonly ActiveFault[] {
-  const { activeFaults } = run.world
-  const faults = activeFaults.map(({ action }) => action)
+  const { activeFaults, membership } = run.world
+  // A replacement does nothing until there is a cluster from which to remove the member.
+  const faults = activeFaults
+    .map(({ action }) => action)
+    .filter(({ kind }) => kind !== 'replace-member' || membership.current.clusterId !== null)
   const found = routes.flatMap((route) => listFaultsOn(faults, route))
   return activeFaults.filter(({ action }) => found.includes(action) && !isMild(run, action))
 }

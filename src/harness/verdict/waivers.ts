@@ -155,7 +155,7 @@ export function hasOutdatedPeers(run: Simulation, start: RecordOf<'etcd.configur
  * left its listed port can follow a leader over the streams that it opens, but cannot receive a snapshot.
  */
 function findChangedSetting(run: Simulation, machine: string): TraceRecord | undefined {
-  const { peerUrls, members } = run.world.membership.current
+  const { peerUrls, members, clusterId } = run.world.membership.current
   const start = recordsOf(run, 'etcd.configured', machine).at(-1)
   const change = findStepOn(run, machine, (action) => 'change' in action && action.change)
   if (start === undefined || start.seq < (change?.seq ?? 0)) return change
@@ -168,7 +168,8 @@ function findChangedSetting(run: Simulation, machine: string): TraceRecord | und
     start.event.peerUrls.includes(url) && peerListen.map(portOf).includes(portOf(url))
   const listed = storedMemberId ? peerUrls[storedMemberId] : Object.values(peerUrls).flat()
   if (listed?.some(isServed) || !members.includes(machine)) return undefined
-  return change ?? findLastReconfiguration(run, run.now)
+  // No request can have changed the list of a cluster that has not formed.
+  return change ?? (clusterId === null ? undefined : findLastReconfiguration(run, run.now))
 }
 
 const hasServed = (run: Simulation, { machine, seq }: TraceRecord): boolean =>
@@ -224,9 +225,10 @@ export function waiveRecovery(run: Simulation, check: RecoveryCheck): readonly W
   const isWaived = (name = '') => waivers.some(({ machine }) => machine === name)
   const leader = findReachableLeader(run)
   const working = voters.filter((name) => !isWaived(name))
-  // Discovery needs every initial member, and not only a majority.
+  // Discovery needs every initial member, and not only a majority. A machine that joins is none of them.
   const isUnregistered = ({ machine }: Waiver) =>
-    recordsOf(run, 'discovery.registered', machine).length === 0
+    recordsOf(run, 'discovery.registered', machine).length === 0 &&
+    findStepOn(run, machine, ({ kind }) => kind === 'join') === undefined
   const isIncomplete =
     current.clusterId === null && run.scenario.discovery && waivers.some(isUnregistered)
   // A leader that is cut off only from its clients still serves the other members, except that those of

@@ -49,6 +49,32 @@ describe('a fault that delays a boot past a timed step', () => {
     expect(firstAt).toMatch(/m/)
   })
 
+  describe.each(['join: m4', 'replace-member: m1'])('before %s', (step) => {
+    const subject = createSubject(`
+cluster: { size: 3, spares: 1, bootstrap: discovery }
+steps:
+  - { at: 8s, discovery: refusing, allow-failure: true }
+  - { at: 9s, ${step} }
+duration: 30s`)
+
+    test('repeats the run, and waives nothing', () => {
+      const result = subject.run(0, [{ at: '0s', isolate: 'm1', duration: '16s' }])
+
+      expect(result.run.verdict.kind).toBe('passed')
+      expect(result.gaps?.omissions).toEqual([{ kind: 'postponed', runs: 1 }])
+    })
+
+    test('fails if the cluster cannot form at any time', () => {
+      const result = subject.run(0, [
+        { at: '0s', isolate: 'm1', duration: '4s' },
+        { at: '3s', wipe: 'discovery' },
+        { at: '3s', reboot: 'discovery' },
+      ])
+
+      expect(hasFailed(result)).toBe(true)
+    })
+  })
+
   test('still fails if the machine cannot join at any time', () => {
     const result = search('search-pass-late-joiner', [
       { at: '19s', wipe: 'discovery' },
