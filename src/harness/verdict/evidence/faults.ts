@@ -1,9 +1,10 @@
 import { hasSucceeded } from '../../../analysis/requests/outcome.ts'
 import { readCommand } from '../../../etcd/etcdctl/command-line.ts'
 import { isHarmful } from '../../../world/actions/action-properties.ts'
-import { type Effect, isEffective } from '../../../world/actions/effects.ts'
+import { type Effect, findEnd, isEffective } from '../../../world/actions/effects.ts'
 import { withoutTrigger } from '../../../world/actions/triggers.ts'
 import { type FailureFacts, type RunWarning, withTypeScriptHint } from '../../engine/failure.ts'
+import { type RunView, recordsOf } from '../../engine/run-view.ts'
 import {
   describeNoEffect,
   type EffectGroup,
@@ -40,7 +41,7 @@ export const markGenerated = (steps: readonly ScenarioStep[]): readonly Scenario
  * after the first generated fault.
  */
 export function examineFaults(input: {
-  readonly simulation: RunWithEffects
+  readonly simulation: RunWithEffects & RunWithEvents
   readonly hasGeneratedFaults: boolean
 }): {
   readonly counts: FaultEvidence
@@ -63,7 +64,7 @@ export function examineFaults(input: {
   const own = groups.filter(({ effects }) => !effects.some(isExcused))
   const failures = own.filter(isFinalGroup).flatMap(describeNoEffect)
   const warnings = own
-    .filter((group) => !isFinalGroup(group))
+    .filter((group) => !isFinalGroup(group) && !showsIndependence(input.simulation, group))
     .flatMap((group) =>
       describeNoEffect(group).map((failure): RunWarning => {
         const { message, hint, location } =
@@ -86,6 +87,18 @@ export function examineFaults(input: {
     warnings,
   }
 }
+
+type RunWithEvents = Pick<RunView, 'eventsOfKind' | 'eventCount'>
+
+/** An outage of the discovery service has tested something if a registered machine has started etcd during it. */
+const showsIndependence = (run: RunWithEvents, { effects: [effect] }: EffectGroup): boolean =>
+  effect.action.kind === 'discovery' &&
+  recordsOf(run, 'etcd.started').some(
+    ({ t, machine }) =>
+      t >= effect.at &&
+      t < findEnd(effect) &&
+      recordsOf(run, 'discovery.registered', machine).some((one) => one.t < effect.at),
+  )
 
 /** A `member remove` is a request and has no `Effect`, but a search injects it as a fault. */
 function countGeneratedRemovals(run: RunWithEffects): FaultCounts {

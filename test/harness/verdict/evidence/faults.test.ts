@@ -124,13 +124,12 @@ describe('a fault is reported unless it touches something', () => {
         discovery: {},
         cluster: { size: 3, bootstrap: 'discovery' },
       } as const
-      const late = [
-        { at: '10s', discovery: state },
-        { at: '11s', reboot: 'm1' },
-      ]
-      expect(reasonsOf(late, input)).toEqual([
-        expect.stringContaining('no machine contacted the discovery service'),
-      ])
+      const late = { at: '10s', discovery: state }
+      const reboot = { at: '11s', reboot: 'm1' }
+      const idle = [expect.stringContaining('no machine contacted the discovery service')]
+      expect(reasonsOf([late], input)).toEqual(idle)
+      expect(reasonsOf([{ ...late, duration: '500ms' }, reboot], input)).toEqual(idle)
+      expect(reasonsOf([late, reboot], input)).toEqual([])
       expect(reasonsOf([{ at: '0s', discovery: state }], input)).toEqual([])
     },
   )
