@@ -1,3 +1,5 @@
+import { writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { check, simulate } from '../../src/frontends/testing/testing.ts'
@@ -336,6 +338,30 @@ test('a data directory that a reboot would lose warns also without user-data', a
 
   expect(subjectsOf(input)).toEqual(['/run/etcd'])
   expect((await etcdsim('validate', file)).out).toContain('add "/run/etcd"')
+})
+
+test('`validate` applies the items of a scenario to the user-data that it includes', async () => {
+  const text = cloudConfig(HARDENED)
+  const node = writeTempFile('node.yaml', text)
+  const [file, other] = [join(dirname(node), 'own.yaml'), join(dirname(node), 'other.yaml')]
+  const input = {
+    ...strictly('', ['ProtectSystem']),
+    cluster: { size: 1, 'user-data': 'node.yaml' },
+  }
+  writeFileSync(file, JSON.stringify(input))
+  writeFileSync(other, JSON.stringify(strictly(text, ['ProtectSystem'])))
+  const validate = async (...files: string[]) => (await etcdsim('validate', ...files)).out
+
+  expect(await validate(file, node)).not.toContain('NOT_SIMULATED')
+  expect(await validate(other, node)).toContain('NOT_SIMULATED')
+})
+
+test('the summary of `walk` says that a part is not simulated', async () => {
+  const walk = (items: readonly string[]) =>
+    etcdsim('walk', writeTempFile('a.yaml', JSON.stringify(strictly(HARDENED, items))))
+
+  expect((await walk([])).out).toContain('✗ a part is not simulated')
+  expect((await walk(['ProtectSystem'])).out).not.toContain('✗')
 })
 
 test('an accepted unit hides no warning of another one, and no failure', () => {

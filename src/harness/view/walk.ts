@@ -14,7 +14,7 @@ import {
 } from '../../analysis/render/walk/walk.ts'
 import { addressOf } from '../../world/config.ts'
 import { DISCOVERY_HOSTS } from '../../world/host-roles.ts'
-import { listExpectedViolations } from '../engine/failure.ts'
+import { isNotSimulated, listExpectedViolations } from '../engine/failure.ts'
 import {
   type Experiment,
   listRepeatCommand,
@@ -85,6 +85,7 @@ function resolveOptions(run: Run | SavedRun, options: WalkthroughOptions): WalkO
       checks: run.checks,
       expectedViolations: listExpectedViolations(scenario),
       expectations: run.expectations.map(({ holds }) => holds),
+      hasSkipped: run.failures.some(isNotSimulated),
       violations: run.violations,
       registry: summarizeRegistry(run),
       fingerprint: run.fingerprint,

@@ -52,12 +52,13 @@ function renderUnboundStep(layout: LineLayout, unbound: UnboundStep): readonly s
  */
 function renderChecks(
   layout: LineLayout,
-  { checks, expectations, expectedViolations = [] }: WalkSummary,
+  { checks, expectations, expectedViolations = [], hasSkipped }: WalkSummary,
 ): readonly string[] {
   const failed = expectations.filter((holds) => !holds).length
   const violated = checks.filter(({ holds }) => !holds)
   const held = expectations.length - failed
   const faults = [
+    ...(hasSkipped ? ['a part is not simulated'] : []),
     ...(failed === 0 ? [] : [`${formatCount(failed, 'expectation')} failed`]),
     ...violated.map(({ name }) =>
       expectedViolations.includes(name) ? `${name} (expected)` : name,

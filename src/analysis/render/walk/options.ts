@@ -56,6 +56,8 @@ export interface WalkSummary {
   readonly expectedViolations?: readonly string[]
   /** For each of the scenario's expectations, whether it holds. */
   readonly expectations: readonly boolean[]
+  /** True if the run fails for a part that is not simulated. Default: false. */
+  readonly hasSkipped?: boolean
   /** Shown in the diagram at the point where they occurred. */
   readonly violations: readonly Violation[]
   /** Null if the scenario has no discovery token. */

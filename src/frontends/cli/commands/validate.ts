@@ -1,5 +1,6 @@
+import { realpathSync } from 'node:fs'
 import type { Issue } from '../../../base/errors.ts'
-import { inFile, SimError } from '../../../base/errors.ts'
+import { inFile, unlessInvalid } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { isUtf16, UTF16_ISSUE } from '../../../base/text/encoding.ts'
 import { DEFAULT_ETCD_VERSION } from '../../../base/version.ts'
@@ -86,26 +87,32 @@ function validateFiles(
     return { file, raw, paths, unsupported, issues }
   })
   const included = linted.flatMap(({ paths }) => [...paths.values()])
+  /** A scenario that includes a file warns about each of its items that it does not accept. */
+  const listAccepted = (file: string) =>
+    linted
+      .filter(({ paths }) => [...paths.values()].includes(realpathSync(file)))
+      .flatMap((user) => readAllowedSkips(user.file, user.raw))
   return linted.map(({ file, raw, unsupported, issues }) => {
     if (unsupported !== undefined) {
       terminal.out(`error: ${renderIssue(unsupported)}`)
       return 2
     }
-    if (!isOnlyBase(file, issues, included))
-      return inFile(file, () => reportFile(file, raw, issues, options, terminal))
-    terminal.err(`${file} (base): checked with the scenarios that extend it\n`)
-    return 0
+    if (isOnlyBase(file, issues, included)) {
+      terminal.err(`${file} (base): checked with the scenarios that extend it\n`)
+      return 0
+    }
+    const skipped = inFile(file, () => findNotSimulatedSettings(file, raw, listAccepted(file)))
+    return reportFile(file, raw, [...issues, ...skipped], options, terminal)
   })
 }
 
 function reportFile(
   file: string,
   raw: string,
-  linted: readonly Issue[],
+  issues: readonly Issue[],
   options: ValidateOptions,
   terminal: Terminal,
 ): ExitCode {
-  const issues = [...linted, ...findNotSimulatedSettings(file, raw)]
   for (const issue of issues) terminal.out(`${issue.severity}: ${renderIssue(issue)}`)
   const errors = issues.filter(({ severity }) => severity === 'error').length
   const warnings = issues.length - errors
@@ -160,22 +167,28 @@ function describeUnsupported(file: string, format: string, hint: string): Issue 
 /**
  * Warns about the settings in a scenario or user-data that are not simulated. Only a simulation
  * shows which settings take effect, so one is run if the file may have such a setting.
+ * @param accepted The items to leave out for user-data.
  */
-function findNotSimulatedSettings(file: string, raw: string): readonly Issue[] {
-  try {
-    const scenario =
-      detectDocumentKind(raw) === 'scenario'
-        ? parseScenario(raw, { file, read: new IncludedFiles(file).read })
-        : provisionOneMachine(file, reduceUserData(raw))
+function findNotSimulatedSettings(file: string, raw: string, accepted: readonly string[]) {
+  const issues = unlessInvalid(() => {
+    const isScenario = detectDocumentKind(raw) === 'scenario'
+    const scenario = isScenario
+      ? parseFile(file, raw)
+      : provisionOneMachine(file, reduceUserData(raw))
     const { warnings = [], unusedItems = [] } = probeSkipped(scenario) ?? {}
+    const open = warnings.filter(({ subject }) => isScenario || !accepted.includes(subject))
     const unused = scenario.saved?.failure === undefined ? unusedItems : []
-    return [...warnings, ...unused].map((warning) => toIssue(file, warning))
-  } catch (thrown) {
-    // The linter has already reported why the file is invalid.
-    if (thrown instanceof SimError) return []
-    throw thrown
-  }
+    return [...open, ...unused].map((warning) => toIssue(file, warning))
+  })
+  // The linter has already reported why a file is invalid.
+  return issues ?? []
 }
+
+const parseFile = (file: string, raw: string): Scenario =>
+  parseScenario(raw, { file, read: new IncludedFiles(file).read })
+
+const readAllowedSkips = (file: string, raw: string): readonly string[] =>
+  unlessInvalid(() => parseFile(file, raw))?.allowedSkips?.map(({ item }) => item) ?? []
 
 /** Returns a scenario in which one machine boots with the user-data. */
 function provisionOneMachine(userDataFile: string, userData: string): Scenario {
