@@ -97,6 +97,24 @@ test('typed text survives other tabs and a reload, is saved, and is discarded on
   expect(errors).toEqual([])
 })
 
+test('a file that is opened again replaces the typed text only once that is saved', async () => {
+  const { page } = await openOwnFile()
+  const reopen = async (title: string) => {
+    await pickFile(page, 'mine.yaml', Buffer.from(`title: ${title}\n${FAILING}`))
+    await page.locator('.title').getByText(title).waitFor()
+    await settled(page)
+    await showTab(page, 'Config')
+    return editorOf(page).inputValue()
+  }
+  await runEdited(page, () => PASSING)
+
+  expect(await reopen('Second')).toBe(PASSING)
+  await page.getByRole('button', { name: 'Save', exact: true }).click()
+  await saveBy(page, /^Scenario YAML/)
+  await page.getByRole('button', { name: 'Close', exact: true }).click()
+  expect(await reopen('Third')).toBe(`title: Third\n${FAILING}`)
+})
+
 test('asks before a reload if the browser does not store a file', async () => {
   const { page } = await openOwnFile(
     'void (Storage.prototype.setItem = () => { throw new Error() })',

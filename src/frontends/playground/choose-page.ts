@@ -1,6 +1,6 @@
 // The one rule for which page a run gets. docs/reference/playground.md has it as a table.
 
-import type { RunFailure } from '../../harness/engine/failure.ts'
+import { isNotSimulated } from '../../harness/engine/failure.ts'
 import type { Run } from '../../harness/run/run.ts'
 import { toVerdict } from '../../harness/verdict/verdict.ts'
 import { SCENARIO_FILE } from './documents.ts'
@@ -42,11 +42,7 @@ export function choosePage(facts: PageFacts, library: ScenarioLibrary): PageKind
 export const isApplicationTest = ({ run, saved }: Execution): boolean =>
   (saved?.applicationLog.length ?? 0) > 0 || run.failures.some(({ kind }) => kind === 'test')
 
-/** Such a failure is about what the run has left out, so the events still are as its author meant. */
-const isNotSimulated = ({ kind, name }: RunFailure): boolean =>
-  kind === 'limit' && name === 'not-simulated'
-
-/** Whether a run fails in another way than its scenario says. */
+/** Whether a run fails in another way than its scenario says. What is not simulated changes no event. */
 export const isBroken = ({ scenario, failures, verdict }: Run): boolean =>
   verdict.kind === 'failed' &&
   toVerdict(

@@ -10,6 +10,7 @@ import { showInitialView } from './report/failures.ts'
 import type { RunSpec } from './run-spec.ts'
 import { findSandboxFor, formatSandboxName } from './sandbox.ts'
 import { activeTab, currentRun, defaultRunSpec, issues, openDialog, runSpec } from './state.ts'
+import { discardSavedDrafts } from './storage.ts'
 
 type Problem = Pick<Issue, 'file' | 'line' | 'message' | 'hint'>
 
@@ -83,6 +84,7 @@ async function openFile(file: File): Promise<boolean> {
   }
   const isTrace = /\.ndjson(\.gz)?$/.test(name) || text.startsWith('{"kind":"etcdsim-trace"')
   const content = isTrace ? { edits: {}, trace: text } : { edits: { [SCENARIO_FILE]: text } }
+  discardSavedDrafts(name)
   return openRun({ scenarioName: name, file: name, steps: [], ...content })
 }
 

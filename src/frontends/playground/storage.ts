@@ -65,6 +65,12 @@ export function markDraftsSaved(scenarioName: string): void {
   write('saved drafts', savedDrafts)
 }
 
+/** Discards the drafts that the user has downloaded, so that they do not hide a later version of the file. */
+export function discardSavedDrafts(scenarioName: string): void {
+  for (const [file, text] of Object.entries(savedDrafts[scenarioName] ?? {}))
+    if (drafts.value[scenarioName]?.[file] === text) storeDraft(scenarioName, file)
+}
+
 const hasUnsavedDrafts = (): boolean =>
   Object.entries(drafts.value).some(([name, texts]) =>
     Object.entries(texts).some(([file, text]) => savedDrafts[name]?.[file] !== text),
