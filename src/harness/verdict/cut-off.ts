@@ -4,7 +4,8 @@
 import { hostOf, isIpAddress, portOf } from '../../base/address.ts'
 import { clusterStatus } from '../../sim/host/cluster-status.ts'
 import type { ActiveFault } from '../../world/actions/action.ts'
-import { listFaultsOn, type Route } from '../../world/actions/impact.ts'
+import { hasProperty } from '../../world/actions/action-properties.ts'
+import { impactOf, listFaultsOn, type Route } from '../../world/actions/impact.ts'
 import { clusterVoters, holdMajority } from '../../world/voters.ts'
 import { isMild } from '../engine/disturbances.ts'
 import { listActiveMembers, type RunView, recordsOf } from '../engine/run-view.ts'
@@ -39,10 +40,24 @@ function reachesMajority(run: RunView, machine: string): boolean {
   return holdMajority(reached, clusterVoters(current))
 }
 
+/** A leader can keep all its followers over slow links, on which their requests then depend. */
+function leadsSlowly(run: RunView, leader: string): boolean {
+  const members = listActiveMembers(run)
+  const isDelay = ({ action }: ActiveFault) =>
+    hasProperty(action, 'link') && impactOf(action, { from: '*', to: '*' }).kind === 'slows'
+  return run.world.membership.current.voters.every(
+    (voter) =>
+      voter === leader ||
+      (members.some(({ machine, view }) => machine === voter && view.role === 'follower') &&
+        listBetween(run, leader, voter).every(isDelay)),
+  )
+}
+
 /** Returns the machine of the leader, unless a fault keeps it from a majority. */
 export function findReachableLeader(run: RunView): string | undefined {
   const machine = clusterStatus(listActiveMembers(run)).leader?.machine
-  return machine !== undefined && reachesMajority(run, machine) ? machine : undefined
+  if (machine === undefined) return undefined
+  return reachesMajority(run, machine) || leadsSlowly(run, machine) ? machine : undefined
 }
 
 /** Lists the faults of a machine as a whole, and those on its way to some peers. */

@@ -132,6 +132,8 @@ describe('a member that is isolated for good', () => {
 
   test.each([
     'delay: { from: "*", to: "*", by: 1ms }',
+    'delay: { from: m2, to: "*", by: 200ms }',
+    'packet-loss: { from: m2, to: "*", rate: 1% }',
     'duplicate: { from: "*", to: "*", rate: 10% }',
     'slow-disk: { machine: m1, by: 1ms }',
     'firewall: { port: 22, action: drop }',
@@ -145,6 +147,20 @@ describe('a member that is isolated for good', () => {
 
     expect(hasFailed(createSubject(text).run(0, [{ at: '20s', kill: 'm1' }]))).toBe(true)
   })
+})
+
+test('a leader that keeps its followers over a lasting slow link fails no search', () => {
+  const subject = createSubject(`
+cluster: 3
+steps:
+  - { at: 5s, etcdctl: move-leader $m3, allow-failure: true }
+duration: 30s`)
+  // A delay that grows in small steps never lets an election timeout pass without a heartbeat.
+  const delays = ['7s', '9s', '11s'].map(
+    (at): Step => ({ at, delay: { from: 'm3', to: '*', by: '500ms' }, duration: 'forever' }),
+  )
+
+  expect(hasFailed(subject.run(0, delays))).toBe(false)
 })
 
 test('a report does not see a majority in a member that has missed a removal', () => {
