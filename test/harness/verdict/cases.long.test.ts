@@ -49,6 +49,32 @@ describe('a fault that delays a boot past a timed step', () => {
     expect(firstAt).toMatch(/m/)
   })
 
+  describe.each(['join: m4', 'replace-member: m1'])('before %s', (step) => {
+    const subject = createSubject(`
+cluster: { size: 3, spares: 1, bootstrap: discovery }
+steps:
+  - { at: 8s, discovery: refusing, allow-failure: true }
+  - { at: 9s, ${step} }
+duration: 30s`)
+
+    test('repeats the run, and waives nothing', () => {
+      const result = subject.run(0, [{ at: '0s', isolate: 'm1', duration: '16s' }])
+
+      expect(result.run.verdict.kind).toBe('passed')
+      expect(result.gaps?.omissions).toEqual([{ kind: 'postponed', runs: 1 }])
+    })
+
+    test('fails if the cluster cannot form at any time', () => {
+      const result = subject.run(0, [
+        { at: '0s', isolate: 'm1', duration: '4s' },
+        { at: '3s', wipe: 'discovery' },
+        { at: '3s', reboot: 'discovery' },
+      ])
+
+      expect(hasFailed(result)).toBe(true)
+    })
+  })
+
   test('still fails if the machine cannot join at any time', () => {
     const result = search('search-pass-late-joiner', [
       { at: '19s', wipe: 'discovery' },
@@ -106,6 +132,8 @@ describe('a member that is isolated for good', () => {
 
   test.each([
     'delay: { from: "*", to: "*", by: 1ms }',
+    'delay: { from: m2, to: "*", by: 200ms }',
+    'packet-loss: { from: m2, to: "*", rate: 1% }',
     'duplicate: { from: "*", to: "*", rate: 10% }',
     'slow-disk: { machine: m1, by: 1ms }',
     'firewall: { port: 22, action: drop }',
@@ -119,6 +147,20 @@ describe('a member that is isolated for good', () => {
 
     expect(hasFailed(createSubject(text).run(0, [{ at: '20s', kill: 'm1' }]))).toBe(true)
   })
+})
+
+test('a leader that keeps its followers over a lasting slow link fails no search', () => {
+  const subject = createSubject(`
+cluster: 3
+steps:
+  - { at: 5s, etcdctl: move-leader $m3, allow-failure: true }
+duration: 30s`)
+  // A delay that grows in small steps never lets an election timeout pass without a heartbeat.
+  const delays = ['7s', '9s', '11s'].map(
+    (at): Step => ({ at, delay: { from: 'm3', to: '*', by: '500ms' }, duration: 'forever' }),
+  )
+
+  expect(hasFailed(subject.run(0, delays))).toBe(false)
 })
 
 test('a report does not see a majority in a member that has missed a removal', () => {
