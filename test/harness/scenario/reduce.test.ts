@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { gzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
-import { stringify } from 'yaml'
+import { parse, stringify } from 'yaml'
 import { SCENARIO_FILE } from '../../../src/frontends/playground/documents.ts'
 import { exportRun } from '../../../src/frontends/playground/save.ts'
 import { lintDocument } from '../../../src/harness/scenario/lint-document.ts'
@@ -318,4 +318,12 @@ test("the playground saves the user's own text in a scenario, but not in a trace
 
   expect(exportRun(spec, library, 'yaml').text).toContain(WORD)
   expect(findSecrets(exportRun(spec, library, 'ndjson').text)).toEqual([])
+})
+
+test('inline user-data whose last line is dropped is the same in the reduced scenario', () => {
+  const userData = '#cloud-config\nhostname: a\n# the end\n'
+  const text = stringify({ cluster: { size: 1, 'user-data': userData }, duration: '1s' })
+  const copy = reduceScenarioFiles(text, new Map()).text
+
+  expect(parse(copy).cluster['user-data']).toBe(reduceUserData(userData))
 })

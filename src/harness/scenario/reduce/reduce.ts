@@ -34,12 +34,21 @@ export const reduceUserData: Change = memoize((raw: string): string => {
   let [before, text] = ['', raw]
   for (let pass = 0; pass < MAX_PASSES && text !== before; pass += 1) {
     before = text
-    text = reduceOnce(text)
+    text = keepLastLine(text, reduceOnce(text))
   }
   return text
 })
 
 const MAX_PASSES = 5
+
+/** Leaves an empty comment in place of a dropped last line, because a block of YAML loses its final blank lines. */
+function keepLastLine(raw: string, reduced: string): string {
+  const lines = reduced.split('\n')
+  const last = raw.split('\n').findLastIndex((line) => line.trim() !== '')
+  const isDropped =
+    !isGzip(raw) && last >= 0 && lines.slice(last).every((line) => line.trim() === '')
+  return isDropped && last < lines.length ? lines.with(last, '#').join('\n') : reduced
+}
 
 function reduceOnce(raw: string): string {
   if (isGzip(raw)) return inGzip(inUtf8(reduceOnce))(raw)
