@@ -24,11 +24,14 @@ describe('reporters', () => {
         message: "No etcd is running."
         expected: "leader: \\"m1\\""
         actual: "leader: \\"none\\""
-        at: { file: "bad.yaml", line: 6, column: 10 }
+        at:
+          file: "bad.yaml"
+          line: 6
+          column: 10
         source: "   5 | duration: 5s\\n   6 | expect: [{ by: 3s, leader: m1 }]\\n     |          ^"
         details:
           - "At 3.000s, no machine runs a member."
-          - "Troubleshooting: docs/troubleshooting/README.md#etcd-never-starts-after-a-boot"
+          - "Troubleshooting\\x3a docs/troubleshooting/README.md#etcd-never-starts-after-a-boot"
         fingerprint: "HASH"
         reproduce: "etcdsim run bad.yaml --seed 1"
         ...

@@ -315,7 +315,7 @@ describe('control', () => {
     },
   )
 
-  longTest('a recording has the steps as they were written, and replays the session', async () => {
+  longTest('a recording names the machines that had a role, and replays the session', async () => {
     const etcd = await start({ record: true })
     await post(etcd.endpoints[0], 'kv/put', { key: KEY })
     await etcd.apply({ isolate: 'follower', duration: '2s' })
@@ -328,9 +328,11 @@ describe('control', () => {
     const run = runScenario(parseScenario(yaml, { file: 'session.yaml', read: () => undefined }))
 
     const steps = [...yaml.matchAll(/^ {2}- \{ at: \S+ (.*) \}$/gm)].map(([, step]) => step)
-    expect(steps.slice(1, 4)).toEqual([
-      'isolate: follower, duration: 2s',
-      'get: { key: key, to: leader }, as: step-4',
+    expect(steps.slice(1, 6)).toEqual([
+      'select: { role: follower, as: follower-step-2, machines: [ m1 ] }',
+      'partition: [ [ follower-step-2 ], [ m1, m2, m3 ] ], duration: 2s',
+      'select: { role: leader, as: leader-step-4, machines: [ m2 ] }',
+      expect.stringMatching(/get.*leader-step-4.*as: step-4/),
       'resume: m1, allow-failure: true',
     ])
     expect(run).toMatchObject({
