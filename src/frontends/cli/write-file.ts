@@ -22,7 +22,7 @@ import { dirname, join } from 'node:path'
 import { errorMessage, SimError, throwIssue } from '../../base/errors.ts'
 import { toRealPath } from '../../harness/files/real-path.ts'
 import type { SerializedScenario } from '../../harness/scenario/serialize/serialize.ts'
-import { type OwnDocument, readOwnDocument } from './own-file.ts'
+import { isOwnFile } from './own-file.ts'
 import { pathKind } from './path-kind.ts'
 
 export interface OutputFile {
@@ -32,7 +32,7 @@ export interface OutputFile {
   /** Whether claiming the file creates its directory. Default: the directory must exist. */
   readonly createsDirectory?: boolean
   /** For an output that is a scenario: whether the existing file is an earlier version of it. It replaces no other. */
-  readonly isEarlierVersion?: (existing: OwnDocument) => boolean
+  readonly isEarlierVersion?: (path: string) => boolean
 }
 
 /** A file that a command reads or writes. Plain JSON data, so that it can be sent to a worker. */
@@ -137,8 +137,13 @@ function throwConflict({ path, example }: OutputFile, other: FileUse): never {
 
 function requireReplaceable({ path, example, isEarlierVersion }: OutputFile): void {
   if (!tryStat(path)?.size || isStream(path)) return
-  const existing = readOwnDocument(toRealPath(path))
-  if (isEarlierVersion ? isEarlierVersion(existing ?? {}) : existing === undefined) return
+  const existing = toRealPath(path)
+  if (
+    isEarlierVersion
+      ? isEarlierVersion(existing)
+      : !writeOrThrow({ path }, () => isOwnFile(existing))
+  )
+    return
   throwIssue({
     code: 'CLI_FILE_EXISTS',
     message: `Writing "${path}" would replace a file of your own.`,

@@ -1,10 +1,12 @@
+import { unlessInvalid } from '../../base/errors.ts'
 import { describeOtherRelease } from '../../base/release.ts'
 import { formatLiteral } from '../../base/text/format-literal.ts'
 import { createSourceText } from '../../base/text/source.ts'
-import { findYamlEntry, parseYaml } from '../../base/text/yaml.ts'
+import { findYamlEntry, parseYaml, toPlainValue } from '../../base/text/yaml.ts'
 import { setYaml } from '../../base/text/yaml-edit.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import type { Scenario } from '../scenario/scenario.ts'
+import { readDocument } from './load-scenario.ts'
 import { packageVersion } from './package.ts'
 
 interface NamedFailure {
@@ -40,6 +42,13 @@ export function writeSaved(
   const { document } = parseYaml(createSourceText('', text))
   if (findYamlEntry(document, 'etcd-version') !== undefined) return text
   return setYaml(text, ['etcd-version'], `"${etcdVersion}"`)
+}
+
+/** Returns the top-level keys of an existing file with their values, or none unless it is a mapping in YAML. */
+export function readTopLevel(path: string): Readonly<Record<string, unknown>> {
+  const text = unlessInvalid(() => readDocument(path)) ?? ''
+  const { document, issues } = parseYaml(createSourceText(path, text))
+  return Object(issues.length === 0 && toPlainValue(document))
 }
 
 /** Returns what to say about a saved scenario whose run has passed, if anything. */

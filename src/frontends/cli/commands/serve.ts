@@ -4,6 +4,7 @@ import { formatDuration } from '../../../base/text/duration.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { type EtcdVersion, hasV3Api } from '../../../base/version.ts'
 import { quotePath } from '../../../harness/files/platform.ts'
+import { readTopLevel } from '../../../harness/files/saved-failure.ts'
 import { tuneV8ForServer } from '../../../harness/files/v8-flags.ts'
 import { FailedRunError } from '../../../harness/run/step-runner.ts'
 import { readSaved } from '../../../harness/scenario/saved.ts'
@@ -18,7 +19,6 @@ import { startServer } from '../../../interop/serve/server.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { handleCommandError } from '../error-handler.ts'
 import { openScenario } from '../open-scenario.ts'
-import type { OwnDocument } from '../own-file.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { type OutputFile, writeScenario } from '../write-file.ts'
 
@@ -115,7 +115,8 @@ export async function serveCommand(
 }
 
 /** A recording with expectations has become the user's own test. */
-function isRecording(existing: OwnDocument): boolean {
+function isRecording(path: string): boolean {
+  const existing = readTopLevel(path)
   const saved = readSaved(existing)
   return saved !== undefined && saved.failure === undefined && !('expect' in existing)
 }

@@ -19,7 +19,11 @@ import { Simulation } from '../../../harness/engine/simulation.ts'
 import { formatEtcdsimCommand } from '../../../harness/files/launch.ts'
 import { packageVersion } from '../../../harness/files/package.ts'
 import { toPortablePath } from '../../../harness/files/platform.ts'
-import { describeForeignFile, describeSaved } from '../../../harness/files/saved-failure.ts'
+import {
+  describeForeignFile,
+  describeSaved,
+  readTopLevel,
+} from '../../../harness/files/saved-failure.ts'
 import { requireNeeds, THIS_FOLDER } from '../../../harness/run/needs.ts'
 import { parseSteps } from '../../../harness/scenario/parse-steps.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
@@ -54,7 +58,6 @@ import { findGaps } from '../../../search/untested.ts'
 import { isHarmful } from '../../../world/actions/action-properties.ts'
 import { withoutTrigger } from '../../../world/actions/triggers.ts'
 import { openServedScenario } from '../commands/serve.ts'
-import type { OwnDocument } from '../own-file.ts'
 import { withProgramName } from '../program-name.ts'
 import { type ReportedRun, reportSearch } from '../report-search.ts'
 import { listReportFiles, openReporters, type ReporterSpec } from '../reporters/open-reporter.ts'
@@ -377,7 +380,11 @@ function prepareShrunkFile(directory: string) {
   const example = '--output out'
   createOutputDirectory({ path: directory, example })
   const path = toPortablePath(join(directory, 'shrunk.yaml'))
-  return { path, example, isEarlierVersion: (existing: OwnDocument) => 'saved' in existing }
+  return {
+    path,
+    example,
+    isEarlierVersion: (existing: string) => 'saved' in readTopLevel(existing),
+  }
 }
 
 const OVERLAP_HINT =

@@ -7,7 +7,7 @@ import { SimError } from '../../../base/errors.ts'
 import { InterruptedError } from '../../../base/interruption.ts'
 import { IncludedFiles } from '../../../harness/files/load-scenario.ts'
 import { quotePath, toPortablePath } from '../../../harness/files/platform.ts'
-import { writeSaved } from '../../../harness/files/saved-failure.ts'
+import { readTopLevel, writeSaved } from '../../../harness/files/saved-failure.ts'
 import { findNeeds, writeNeeds } from '../../../harness/run/needs.ts'
 import { parseScenario } from '../../../harness/scenario/parse.ts'
 import { reduceSerialized } from '../../../harness/scenario/reduce/scenario-text.ts'
@@ -18,7 +18,6 @@ import { LOG_INTERVAL_MS } from '../../../search/progress-logger.ts'
 import type { ShrinkBudget } from '../../../search/search.ts'
 import { shrinkScenario } from '../../../search/shrink/scenario.ts'
 import { describeNeededClients } from '../../../search/strategies/generated-clients.ts'
-import { readOwnDocument } from '../own-file.ts'
 import { formatRunName } from '../reporters/run-report.ts'
 import { resolveScenarioFile } from '../scenario-files.ts'
 import type { Terminal } from '../terminal.ts'
@@ -86,8 +85,7 @@ export class FailureShrinker {
     for (let count = 1; ; count += 1) {
       const folder = join(this.output, count === 1 ? name : `${name}-${count}`)
       const path = toPortablePath(join(folder, 'shrunk.yaml'))
-      const isTaken =
-        existsSync(path) && Object(readOwnDocument(path)?.saved).scenario !== report.file
+      const isTaken = existsSync(path) && Object(readTopLevel(path).saved).scenario !== report.file
       if (isTaken || this.paths.has(path)) continue
       this.paths.add(path)
       return path
