@@ -13,13 +13,13 @@ import type { RaftMember } from './state.ts'
 /** Marks the elections as a retry loop. It needs no handling. */
 export const MINUTE_TIMER = 'endless-elections'
 
-const PATIENCE_US = minutes(10)
+const ALIGN_AFTER_US = minutes(10)
 const PERIOD_US = minutes(1)
 
 /** See `Program.fastForwardLimits`. */
 export function timeUntilAlignment({ driver }: RaftMember, system: System): Micros {
   const { leaderlessSinceUs } = driver.ticker
-  return PATIENCE_US - (leaderlessSinceUs === null ? 0 : system.monotonic() - leaderlessSinceUs)
+  return ALIGN_AFTER_US - (leaderlessSinceUs === null ? 0 : system.monotonic() - leaderlessSinceUs)
 }
 
 /** Must be called before the timer for Raft's next tick is set. */

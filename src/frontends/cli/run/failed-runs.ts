@@ -61,7 +61,7 @@ export function readFailedRuns(path: string): FailedRuns {
   })
 }
 
-/** The fewest seeds that are worth trying in the search for a lost failure. */
+/** The command that `describeLostFailures` suggests tries at least this many seeds. */
 const MIN_SEEDS = 100
 
 /** Returns why it proves nothing that the failed runs pass, if they are from another minor release. */

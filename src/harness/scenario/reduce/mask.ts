@@ -18,7 +18,7 @@ export const isSecretName = (name: string): boolean =>
 export const isEtcdSetting = (name: string): boolean =>
   findKnownFlags()?.names.includes(flagOfVariable(name).replace(/^-+/, '')) === true
 
-/** Base64 may begin with a slash too. A path may follow a short option, a variable or a specifier. */
+/** Returns true for a path, also after a short option, a variable or a specifier, but not for base64 that begins with a slash. */
 function isPath(word: string, names?: Names): boolean {
   const path = word.replace(/^(-\w*|%\w)(?=\/)|\${1,2}\{?\w+\}?(?=\/|$)/g, '')
   const isRandom = (part: string) => /[A-Z]/.test(part) && looksRandom(part)
