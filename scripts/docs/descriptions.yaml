@@ -40,7 +40,7 @@ events:
   server.listening: etcd opened its ports.
   etcd.started: An etcd process started, with this version, command line and environment.
   etcd.failed: etcd reported the error with which it exits.
-  etcd.setting-ignored: A variable sets a flag that only other etcd versions have, or a configuration file has a key that is named after a flag but that this version does not read.
+  etcd.setting-ignored: etcd ignored a setting. Either a variable sets a flag that only other etcd versions have, or a key in the configuration file has the name of a flag, but this version does not read it.
   etcd.version-refused: etcd refused data or a cluster of another version.
   cluster.version-changed: A member applied a new cluster version.
   cluster.created: A member bootstrapped a cluster with a new ID.
@@ -81,7 +81,7 @@ events:
   store.expired: A member deleted a v2 key whose TTL had elapsed.
   store.changed: A member changed a v2 key.
   kv.changed: A member applied a put or a deletion of a v3 key, also one caused by the end of a lease. Not reported for changes that it receives in a snapshot. After a power loss, the last changes may be applied and reported again.
-  kv.reads-skipped: Before etcd 3.7, a member applied a transaction without the reads for which the member that answers rejects it.
+  kv.reads-skipped: Before etcd 3.7, a member applied the writes of a transaction and skipped its invalid reads, although the member that answers the client rejects the transaction because of those reads.
   data-dir.read: A starting member has read its data directory. Its log runs from the snapshot at `snapshotIndex` to `lastIndex`, and it skips the entries up to `databaseIndex`.
   lease.extended: A new leader restarted the countdown of a lease.
   lease.granted: A member applied the grant of a lease.
@@ -97,8 +97,8 @@ events:
   etcdctl.exited: An etcdctl command ended.
   snapshot.saved: "`etcdctl snapshot save` wrote a file."
   snapshot.restored: A data directory was created from a snapshot file.
-  app.requested: The request of a test's application reached its server. It exists only for whatever names its kind.
-  app.responded: The response to a test's application left the server. It exists only for whatever names its kind.
+  app.requested: The request of a test's application reached its server. It is emitted only if a step, an assertion or a listener names its kind.
+  app.responded: The response to a test's application left the server. It is emitted only if a step, an assertion or a listener names its kind.
   member-change.finished: A `join`, `promote`, `remove-member` or `replace-member` step has taken effect. A new member then serves clients.
   member-change.failed: A `join`, `promote`, `remove-member` or `replace-member` step gave up.
   workload.finished: An `audit` step, or the final audit of a workload, succeeded.
