@@ -21,12 +21,13 @@ import { serializeExpectation } from '../harness/scenario/serialize/assertions.t
 import { mapExpectationTimes } from '../harness/scenario/timing.ts'
 import { type Baseline, observeBaseline } from '../harness/verdict/baseline.ts'
 import { describeUncheckedExpectations } from '../harness/verdict/exemption.ts'
-import { listRestarts, recoveryTimeAfter } from '../harness/verdict/recovery.ts'
+import { listRepairs, recoveryTimeAfter } from '../harness/verdict/recovery.ts'
 import {
   type CaseDecision,
   decideCase,
   type SearchFailure,
 } from '../harness/verdict/search-verdict.ts'
+import { failsRecovery, toCheckWithoutDelays } from '../harness/verdict/slow-links.ts'
 import type { Decision } from '../harness/verdict/verdict.ts'
 import { isAudit, isFinalHeal, isRequestAction } from '../world/actions/action-properties.ts'
 import { latestBootOf } from '../world/config.ts'
@@ -304,7 +305,7 @@ export class FaultCases implements Cases {
     const until = ms(100) * Math.ceil((lastAt + 1) / ms(100))
     const from = Math.min(until, ...faults.map(({ at }) => toMicros(at)))
     // The scenario's expectations describe it without faults, and a fault can make any step fail.
-    const document = edit(first.document, [
+    const withFaults = edit(first.document, [
       ...(this.options.underFaults ?? []),
       ...(postponed?.edits ?? []),
       ...(cutAt === Infinity ? [] : endAt(input, cutAt)),
@@ -317,12 +318,14 @@ export class FaultCases implements Cases {
         faults.map((step) => ({ ...step, 'allow-failure': true })),
       ),
       set(['allow-etcd-failure'], true),
-      ...appendRecovery(scenario, baseline, { from, until }),
     ])
-    const simulation = Simulation.start(resolveDocument(document, own.length), {
-      ...this.options.extensions,
-      strict: false,
-    })
+    const start = (check: Baseline) => {
+      const document = edit(withFaults, appendRecovery(scenario, check, { from, until }))
+      const options = { ...this.options.extensions, strict: false }
+      const simulation = Simulation.start(resolveDocument(document, own.length), options)
+      return { document, simulation, baseline: check }
+    }
+    const { document, simulation } = start(baseline)
     const maxEvents = first.simulation.world.executedEventCount + MAX_GENERATED_EVENTS
     // The last minutes are cheaper to run than to cut off.
     const isWhole = cutAt === Infinity && postponed === undefined
@@ -349,14 +352,24 @@ export class FaultCases implements Cases {
       this.baseline = { ...baseline, audit: audited.audit, waivers: audited.waivers }
       return this.runWith(faults, cutAt, postponed)
     }
-    const mayBeEarly = isWhole && decision.verdict.kind === 'failed' && !scenario.fuzz
-    const later =
-      mayBeEarly && postponeEarlySteps(first, { simulation, decision }, endOfSteps(faults))
+    const check = toCheckWithoutDelays(simulation, baseline, decision)
+    const second = check && finish(start(check))
+    const decided =
+      second && failsRecovery(second.decision)
+        ? second
+        : { document, simulation, baseline, decision }
+    const mayBeEarly = isWhole && hasFailed(decided) && !scenario.fuzz
+    const later = mayBeEarly && postponeEarlySteps(first, decided, endOfSteps(faults))
     if (later) return { ...this.runLater(faults, later), isPostponed: true }
     const skipped = input.steps?.findIndex((step) => !isInTime(step)) ?? -1
     const skippedStep = cutAt === Infinity ? undefined : skipped + 1 || null
-    return { document, simulation, baseline, decision, faults, skippedStep }
+    return { ...decided, faults, skippedStep }
   }
+}
+
+function finish(started: Omit<DecidedRun, 'decision'>): DecidedRun {
+  started.simulation.runToEnd()
+  return { ...started, decision: decideCase(started.simulation, started.baseline) }
 }
 
 /** Returns the edits that make a scenario end with the check of recovery from an outage. */
@@ -366,7 +379,7 @@ function appendRecovery(
   outage: { readonly from: SimTime; readonly until: SimTime },
 ): readonly Edit[] {
   const { audit } = baseline
-  const steps = [...listRestarts(scenario, baseline), ...(audit ? [audit] : [])]
+  const steps = [...listRepairs(scenario, baseline), ...(audit ? [audit] : [])]
   const endsAt = outage.until + (audit ? recoveryTimeAfter(outage.until - outage.from) : 0)
   return [
     append('steps', startSteps({ at: outage.until }, steps)),

@@ -40,11 +40,13 @@ function reachesMajority(run: RunView, machine: string): boolean {
   return holdMajority(reached, clusterVoters(current))
 }
 
+/** Returns true for a fault that only delays the packets of some links. */
+export const isDelay = ({ action }: ActiveFault): boolean =>
+  hasProperty(action, 'link') && impactOf(action, { from: '*', to: '*' }).kind === 'slows'
+
 /** A leader can keep all its followers over slow links, on which their requests then depend. */
 function leadsSlowly(run: RunView, leader: string): boolean {
   const members = listActiveMembers(run)
-  const isDelay = ({ action }: ActiveFault) =>
-    hasProperty(action, 'link') && impactOf(action, { from: '*', to: '*' }).kind === 'slows'
   return run.world.membership.current.voters.every(
     (voter) =>
       voter === leader ||

@@ -22,6 +22,8 @@ export interface RecoveryCheck {
   readonly serving: readonly string[]
   /** The machines that the steps leave unable to work even without faults. */
   readonly waivers: readonly Waiver[]
+  /** If true, the lasting faults of the test end before the audit too. See slow-links.ts. */
+  readonly endsFaults?: true
 }
 
 /** The longest pause of real etcd in discovery. It is stated here so that a defect of the simulated client cannot raise it. */
@@ -82,11 +84,13 @@ export function runAudit(
   return awaitRecovery(fork, hasPassed, withinUs)
 }
 
-/** Returns the steps that start etcd again on the bare machines on which a fault may have ended it. */
-export const listRestarts = ({ machines }: Scenario, { serving }: RecoveryCheck): readonly Step[] =>
-  machines.flatMap(({ name, bare }) =>
-    bare && serving.includes(name) ? { start: name, 'allow-failure': true } : [],
-  )
+/** Returns the steps before the audit. They start etcd again on the bare machines on which a fault may have ended it. */
+export const listRepairs = ({ machines }: Scenario, check: RecoveryCheck): readonly Step[] => [
+  ...(check.endsFaults ? [{ heal: true, 'allow-failure': true } as const] : []),
+  ...machines.flatMap(({ name, bare }) =>
+    bare && check.serving.includes(name) ? { start: name, 'allow-failure': true } : [],
+  ),
+]
 
 /**
  * Checks recovery after a test's body or a command, whose end is not known in advance.
@@ -100,7 +104,7 @@ export function recover(simulation: Simulation, check: RecoveryCheck): Simulatio
   if (fork.world.activeFaults.some(({ action }) => action.durationUs === undefined))
     outlastFaults(fork)
   else schedule([{ 'stop-faults': true }])
-  schedule(listRestarts(fork.scenario, check))
+  schedule(listRepairs(fork.scenario, check))
   // A replacement outlasts its fault, because the machine still has to join.
   const isSettled = () => !fork.awaitsProgress && fork.world.replacements.length === 0
   if (runAudit(fork, check.audit)) awaitRecovery(fork, isSettled)

@@ -31,6 +31,7 @@ import { describeExemption, type Exemption, WAIVED_STATES, type Waiver } from '.
 import { type ErrorExit, explainExits, toExitKey } from './exits.ts'
 import { explainFailure, explainStuckCluster, listVictims } from './known-bugs/explain.ts'
 import { awaitRecovery, recover } from './recovery.ts'
+import { failsRecovery, toCheckWithoutDelays } from './slow-links.ts'
 import {
   type Decision,
   decideVerdict,
@@ -178,11 +179,17 @@ export function recoverAndDecide(
 ): CaseDecision & { readonly recovered: Simulation } {
   if (baseline === undefined)
     return { ...decideCase(simulation, baseline, options), recovered: simulation }
-  const recovered = recover(simulation, baseline)
-  const decision = decideCase(recovered, baseline, options)
+  const decide = (check: Baseline) => {
+    const recovered = recover(simulation, check)
+    return { ...decideCase(recovered, check, options), recovered }
+  }
+  const first = decide(baseline)
+  const check = toCheckWithoutDelays(first.recovered, baseline, first)
+  const second = check && decide(check)
+  const decision = second && failsRecovery(second) ? second : first
   // A fault that has touched something only after the clients had ended has not tested them.
   const faults = examineFaults({ simulation, hasGeneratedFaults: true }).counts
-  return { ...decision, evidence: { ...decision.evidence, faults }, recovered }
+  return { ...decision, evidence: { ...decision.evidence, faults } }
 }
 
 /**

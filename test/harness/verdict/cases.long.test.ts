@@ -2,7 +2,10 @@
 // written or in a search.
 
 import { readdirSync, readFileSync } from 'node:fs'
+import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { parse } from 'yaml'
+import { check } from '../../../src/frontends/testing/testing.ts'
 import { formatCheckName } from '../../../src/harness/engine/failure.ts'
 import type { Step } from '../../../src/harness/scenario/schema.ts'
 import { runScenario } from '../../../src/index.ts'
@@ -146,6 +149,40 @@ describe('a member that is isolated for good', () => {
       .replace('healthy: false', 'healthy: true')
 
     expect(hasFailed(createSubject(text).run(0, [{ at: '20s', kill: 'm1' }]))).toBe(true)
+  })
+})
+
+describe.each(['100ms', '200ms'])('a lasting delay of %s on all links', (delay) => {
+  const slow = (name: string) =>
+    read(name)
+      .replace('isolate: m1', `delay: { from: "*", to: "*", by: ${delay} }`)
+      .replace('healthy: false', 'healthy: true')
+  const kill = [{ at: '20s', kill: 'm1' }]
+
+  test('does not excuse a member that is never restarted', () => {
+    const { run } = createSubject(slow('search-fail-waiver-hides-no-restart')).run(0, kill)
+
+    expect(run.failures.map(({ message }) => message)).toEqual([
+      expect.stringContaining('etcd is not running on m1'),
+    ])
+    expect(runScenario(run.scenario).verdict.kind).toBe('failed')
+  })
+
+  test('fails no member that restarts', () => {
+    const subject = createSubject(slow('search-pass-waiver-with-restart'))
+
+    expect(hasFailed(subject.run(0, kill))).toBe(false)
+  })
+
+  test('does not excuse it after the body of a test either', async () => {
+    const options = { seed: 1, runs: 1, faults: fc.constant(kill), shrinkTime: '0s' }
+    const search = (name: string) =>
+      check(parse(slow(name)), options, (world) => world.advance('30s'))
+
+    await expect(search('search-fail-waiver-hides-no-restart')).rejects.toThrow(
+      'etcd is not running on m1',
+    )
+    await search('search-pass-waiver-with-restart')
   })
 })
 

@@ -9,7 +9,7 @@ import {
   describeUncheckedExpectations,
   isSetAside,
 } from '../../../src/harness/verdict/exemption.ts'
-import { explainStuckSince, listRestarts, recover } from '../../../src/harness/verdict/recovery.ts'
+import { explainStuckSince, listRepairs, recover } from '../../../src/harness/verdict/recovery.ts'
 import { decideCase, decideStuckClients } from '../../../src/harness/verdict/search-verdict.ts'
 import { createSubject, parseText } from '../../search/subjects.ts'
 import { finish, start } from './finish.ts'
@@ -102,7 +102,7 @@ describe('the check of recovery', () => {
 machines: [{ name: m2, private-ipv4: 10.10.10.2, bare: true }, { name: m3, private-ipv4: 10.10.10.3, bare: true }]
 duration: 1s`)
 
-    expect(listRestarts(scenario, CHECK)).toMatchObject([{ start: 'm2' }])
+    expect(listRepairs(scenario, CHECK)).toMatchObject([{ start: 'm2' }])
   })
 
   test.each([
