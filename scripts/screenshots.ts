@@ -27,7 +27,7 @@ interface Screenshot {
 const LAPTOP = { width: 1280, height: 720 }
 const PHONE = { width: 390, height: 844 }
 
-/** Low enough to share a laptop's first screen with the commands below it. */
+/** Low enough to share a laptop's first screen with the commands above it. */
 const README = { steps: 7, size: { width: 1280, height: 640 } }
 
 const LOST_LEASE = `title: A lock survives a partition

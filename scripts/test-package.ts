@@ -1,5 +1,5 @@
 // Tests the package as a user would install it. The tarball is tried in an empty project and in each
-// Node example. The README, the tutorials and the guides are followed with a git URL of the checkout.
+// Node example. The README and the guides are followed with a git URL of the checkout.
 // `npm run test:package -- TARBALL` tests that tarball instead of building one. With `--readme`, it
 // stops after the installation page and the README. Without it, it needs Node 24 or newer, because on
 // an older Node, npm installs older versions of Vitest and fast-check than users get.
@@ -186,14 +186,18 @@ function createRepository(folder: string): void {
   git('-c', 'user.name=etcdsim', '-c', 'user.email=', 'commit', '--no-gpg-sign', '-qm', 'Test')
 }
 
+/** The README also leads to the code, which is not shipped. test/references.test.ts checks those links. */
+const isLinkToRepository = (page: string, link: string): boolean =>
+  page === 'README.md' && /^(?:src\/|docs\/(?:architecture|CONTRIBUTING)\.md)/.test(link)
+
 function checkLinks(project: string): void {
   const root = join(project, 'node_modules/etcdsim')
   const files = readdirSync(root, { recursive: true, encoding: 'utf8' })
   const pages = files.filter((file) => file.endsWith('.md') && !file.startsWith('node_modules'))
   const dead = pages.flatMap((page) =>
-    findDeadLinks(root, page, readFileSync(join(root, page), 'utf8')).map(
-      (link) => `${page}: ${link}`,
-    ),
+    findDeadLinks(root, page, readFileSync(join(root, page), 'utf8'))
+      .filter((link) => !isLinkToRepository(page, link))
+      .map((link) => `${page}: ${link}`),
   )
   assert.ok(pages.includes('docs/README.md'))
   assert.deepEqual(dead, [])

@@ -40,7 +40,7 @@ const linkedFiles = new Set<string>()
 const publishedPathOf = (file: string): string =>
   `files/${toUrlPath(ROOT, file).replace(/^\./, '')}.txt`
 
-/** The title of the link that leads to the tutorial in the repository, and to the playground on the site. */
+/** The title of the link that leads to the course in the repository, and to the playground on the site. */
 const FIRST_LESSON_TITLE = 'The documentation site opens it in your browser'
 
 const BUTTON_STYLE = `.vp-doc a.first-lesson { display: inline-block; padding: 8px 24px; border-radius: 20px;

@@ -1,4 +1,4 @@
-// The pages that CI follows with run-page.ts. A new tutorial or guide is included without being listed.
+// The pages that CI follows with run-page.ts. A new guide is included without being listed.
 
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
@@ -9,12 +9,7 @@ const listPages = (folder: string): readonly string[] =>
     .filter((name) => name.endsWith('.md'))
     .map((name) => `${folder}/${name}`)
 
-export const PAGES = [
-  'README.md',
-  'docs/reference/report.md',
-  ...listPages('docs/tutorials'),
-  ...listPages('docs/guide'),
-]
+export const PAGES = ['README.md', 'docs/reference/report.md', ...listPages('docs/guide')]
 
 const needsPrograms = (page: string): boolean =>
   ['docs/guide/confirm.md', 'docs/guide/serve.md'].includes(page)

@@ -128,7 +128,7 @@ function stepsPage(): string {
       ['when'],
     ),
     "In place of a machine's name, you can write a [role or an alias](../guide/scenarios.md#targeting-the-leader-or-a-follower), such as `leader`. A fault also accepts a list of machines.",
-    "Some steps take a *host*, which is anything on the simulated network. Every machine is a host. So is `operator`, a host outside the cluster from which clients send requests. The discovery service runs on a host named `discovery`. If that service has three members, the other two run on `discovery-2` and `discovery-3`. Steps that act on a machine's power, processes, disk or clock [also work on the discovery hosts](../guide/scenarios.md#break-the-discovery-service).",
+    "Some steps take a *host*, which is anything on the simulated network. Every machine is a host. So is `operator`, a host outside the cluster from which clients send requests. The discovery service runs on a host named `discovery`. If that service has three members, the other two run on `discovery-2` and `discovery-3`. Steps that act on a machine's power, processes, disk or clock [also work on the discovery hosts](../guide/clusters.md#break-the-discovery-service).",
     `**Faults** last until their \`duration\` has elapsed or they are healed: ${linkList(faults.toSorted())}.`,
     `**Other steps** take effect once: ${linkList(names.filter((name) => !faults.includes(name)))}.`,
     ...names.flatMap((name) => section(fieldOf(step, name))),
@@ -237,7 +237,7 @@ function eventsPage(): string {
       names.toSorted().map((name) => [code(name), escapeText(describeField(name))]),
     ),
     '## Disk steps',
-    'A `crash` or a `kill` with SIGKILL that waits for a `disk.step` of its own machine, without `after`, stops the process exactly there: the earlier steps are done, and no later one runs. A [guide](../guide/crashes.md) has examples. `kill` hits the program that took the step. A killed `snapshot restore` exits with code 137.',
+    'A `crash` or a `kill` with SIGKILL that waits for a `disk.step` of its own machine, without `after`, stops the process exactly there: the earlier steps are done, and no later one runs. A [guide](../guide/scenarios.md#crash-a-member-between-two-writes) has examples. `kill` hits the program that took the step. A killed `snapshot restore` exits with code 137.',
     'Any other action, such as `stop`, `reboot`, `pause` or `wipe`, follows a microsecond later, when the process has run on to its next wait.',
     'The trace has only the steps that the `when` of a scenario step waits for. Assertions, invariants and listeners that name `disk.step` see them all.',
     table(
@@ -258,7 +258,7 @@ const invariantsPage = (): string =>
   page(
     'Invariants and injected bugs',
     '## Invariants',
-    'Every run is checked against all of these, and a violation fails it. Those from `discovery-completes` on require [progress](verdict.md#liveness). [Guarantees](../internals/guarantees.md) relates them to what etcd documents. A test can [add its own](../tutorials/getting-started.md#check-properties-under-generated-faults).',
+    'Every run is checked against all of these, and a violation fails it. Those from `discovery-completes` on require [progress](verdict.md#liveness). [Guarantees](../internals/guarantees.md) relates them to what etcd documents. A test can [add its own](../guide/getting-started.md#check-properties-under-generated-faults).',
     'For each version of etcd, the table names a planted defect from `test/planted` or an [injected bug](#injected-bugs) that the invariant notices in a test. "Not shown" means that the invariant is checked, but that no such defect shows it failing there.',
     invariantTable(),
     '## Injected bugs',

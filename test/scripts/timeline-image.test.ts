@@ -8,7 +8,7 @@ const run = runScenario(loadScenario('scenarios/new-cluster.yaml'))
 test.each([
   ['light', THEMES.light],
   ['dark', THEMES.dark],
-] as const)("the tutorial's %s timeline image matches the current run", async (name, theme) => {
+] as const)("the guide's %s timeline image matches the current run", async (name, theme) => {
   await expect(renderTimelineImage(run, theme)).toMatchFileSnapshot(
     `../../docs/images/seven-steps-${name}.svg`,
   )

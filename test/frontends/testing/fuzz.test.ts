@@ -12,9 +12,9 @@ import { describeLong, longTest } from '../../support/long-suite.ts'
 import { findReplayFile } from '../../support/platform.ts'
 import { etcdsim } from '../cli/run-cli.ts'
 
-const tutorial = readFileSync('docs/tutorials/properties.md', 'utf8')
+const guide = readFileSync('docs/guide/fuzzing.md', 'utf8')
 const readBlock = (name: string): string =>
-  tutorial.split(`\`\`\`ts\n// test/${name}\n`)[1]?.split('```')[0] ?? ''
+  guide.split(`\`\`\`ts\n// test/${name}\n`)[1]?.split('```')[0] ?? ''
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-fuzz-'))
 const home = process.cwd()
@@ -52,7 +52,7 @@ const forbid = (
   }),
 })
 
-describe('the tutorial: a removed member is never elected', () => {
+describe('the guide: a removed member is never elected', () => {
   const load = () => loadExtensions({ module: 'removed-stays.ts' })
 
   test('takes at most 15 lines', () => {

@@ -39,14 +39,14 @@ test('the next scenario crosses lesson boundaries and is undefined after the las
   expect(findNextScenario('my-own')).toBeUndefined()
 })
 
-test('the tutorial numbers the lessons as the course does, and the lab sheet has their order', () => {
-  const list = (page: string, pattern: RegExp) =>
-    readFileSync(`docs/${page}`, 'utf8').match(pattern)
+test('the guide numbers the lessons as the course does, and the lab sheet has their order', () => {
+  const page = readFileSync('docs/guide/walkthroughs.md', 'utf8')
+  const [course = '', labSheet = ''] = page.split('## Lab sheet')
 
-  expect(list('tutorials/walkthroughs.md', /\d+ \| `[\w-]+/g)).toEqual(
+  expect(course.match(/\d+ \| `[\w-]+/g)).toEqual(
     COURSE.map((name, index) => `${index + 1} | \`${name}`),
   )
-  expect(list('guide/lab.md', /(?<=(?:\d \||`,) `)[\w-]+/g)).toEqual(
+  expect(labSheet.match(/(?<=(?:\d \||`,) `)[\w-]+/g)).toEqual(
     COURSE.slice(0, COURSE.indexOf('add-a-member') + 1),
   )
 })

@@ -54,10 +54,7 @@ function collectTests(snippet: string): readonly Application[] {
   return subjects
 }
 
-/**
- * The tests in the guide that need no other file and no arbitrary. Those of the README and the
- * tutorials are shown failing.
- */
+/** The tests in the guides that need no other file and no arbitrary. The README's is shown failing. */
 const SNIPPETS = listPages('docs/guide')
   .flatMap((page) => listCodeBlocks(page, 'ts'))
   .filter((snippet) => /^test\(.*\(\) =>\n +(simulate|check)\(/m.test(snippet))
