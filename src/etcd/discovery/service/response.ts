@@ -1,6 +1,7 @@
 // The ports, tokens and responses that the services of 2014 and 2019 have in common.
 
 import { formatHttpDate } from '../../../base/date.ts'
+import { formatRedirectBody } from '../../../base/go/html.ts'
 import type { StartOptions } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId, Headers } from '../../../sim/network/http.ts'
@@ -58,7 +59,7 @@ export function documentationRedirect(): ServiceResponse {
       ['Location', DOCUMENTATION_URL],
       ['Content-Type', 'text/html; charset=utf-8'],
     ],
-    body: `<a href="${DOCUMENTATION_URL}">Moved Permanently</a>.\n\n`,
+    body: formatRedirectBody(DOCUMENTATION_URL, 'Moved Permanently'),
   }
 }
 

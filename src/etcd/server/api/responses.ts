@@ -1,3 +1,4 @@
+import { formatRedirectBody } from '../../../base/go/html.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId, Headers } from '../../../sim/network/http.ts'
 import { dateHeader } from '../../shared/date-header.ts'
@@ -140,8 +141,7 @@ export function redirectResponse(location: string, method: string): ApiResponse 
   const headers: Headers = [['Location', location.replace(/[\x80-\xff]/g, escapeInLowerCase)]]
   if (method === 'HEAD') return { status: 301, headers: [HTML_TYPE, ...headers], body: '' }
   if (method !== 'GET') return { status: 301, headers, body: '' }
-  const escaped = location.replaceAll('&', '&amp;').replaceAll("'", '&#39;')
-  const body = `<a href="${escaped}">Moved Permanently</a>.\n\n`
+  const body = formatRedirectBody(location, 'Moved Permanently')
   return { status: 301, headers: [HTML_TYPE, ...headers], body }
 }
 

@@ -1,3 +1,4 @@
+import { formatRedirectBody } from '../../../base/go/html.ts'
 import { formatTerm } from '../../../base/term.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId, Headers } from '../../../sim/network/http.ts'
@@ -116,15 +117,9 @@ export function redirectResponse(location: string): ApiResponse {
  * Source: Go, net/http, server.go, Redirect.
  */
 export function htmlRedirectResponse(location: string): ApiResponse {
-  const escaped = location
-    .replaceAll('&', '&amp;')
-    .replaceAll('<', '&lt;')
-    .replaceAll('>', '&gt;')
-    .replaceAll('"', '&#34;')
-    .replaceAll("'", '&#39;')
   return {
     status: 307,
     headers: [HTML_TYPE, ['Location', location]],
-    body: `<a href="${escaped}">Temporary Redirect</a>.\n\n`,
+    body: formatRedirectBody(location, 'Temporary Redirect'),
   }
 }
