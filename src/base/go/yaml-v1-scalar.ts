@@ -1,4 +1,4 @@
-import { decodeBase64 } from './decode-content.ts'
+import { decodeBase64 } from './base64.ts'
 import { CORE_TAG_PREFIX, type GoYamlScalarNode } from './yaml-node.ts'
 import { type ImplicitValue, resolveImplicitValue } from './yaml-types.ts'
 

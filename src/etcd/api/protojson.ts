@@ -6,10 +6,10 @@
 // Departure: an error starts with `proto:` like upstream's, but the rest is not upstream's text.
 // Source: google.golang.org/protobuf, encoding/protojson/decode.go.
 
+import { decodeBase64 } from '../../base/go/base64.ts'
 import { nextJsonValue } from '../../base/go/json-syntax.ts'
 import { isJsonObject } from '../../base/json.ts'
 import { decodeUtf8, encodeUtf8 } from '../../base/text/utf8.ts'
-import { decodePaddedBase64 } from './base64.ts'
 import { type FieldDescriptor, fieldsOf } from './field-descriptors.ts'
 import { literalOf, parseMarked } from './read-json.ts'
 import { MAX_MESSAGE_DEPTH, type MessageName, ONEOFS } from './schema.ts'
@@ -139,7 +139,7 @@ function toPaddedBase64(text: string): string | undefined {
     .replaceAll('-', '+')
     .replaceAll('_', '/')
     .padEnd(Math.ceil(text.length / 4) * 4, '=')
-  return decodePaddedBase64(padded).kind === 'bytes' ? padded : undefined
+  return decodeBase64(padded).kind === 'decoded' ? padded : undefined
 }
 
 /** Parses any JSON number that is a whole number, such as `2.0` or `1e2`. */

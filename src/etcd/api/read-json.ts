@@ -1,8 +1,8 @@
+import { decodeBase64 } from '../../base/go/base64.ts'
 import { nextJsonValue, validateGoJson } from '../../base/go/json-syntax.ts'
 import { goQuote } from '../../base/go/quote.ts'
 import { isJsonObject } from '../../base/json.ts'
 import { decodeUtf8, encodeUtf8 } from '../../base/text/utf8.ts'
-import { decodePaddedBase64 } from './base64.ts'
 import { toRpcStatus } from './errors.ts'
 import { type FieldDescriptor, fieldsOf } from './field-descriptors.ts'
 import { MAX_MESSAGE_DEPTH, type Message, type MessageName } from './schema.ts'
@@ -183,9 +183,9 @@ function recordError(decoder: Decoder, error: string): void {
 function decodeBytes(decoder: Decoder, value: unknown): string {
   if (value === null) return ''
   if (typeof value === 'string' && literalOf(value) === undefined) {
-    const parsed = decodePaddedBase64(value)
-    if (parsed.kind === 'bytes') return parsed.bytes
-    recordError(decoder, `illegal base64 data at input byte ${parsed.position}`)
+    const parsed = decodeBase64(value)
+    if (parsed.kind === 'decoded') return parsed.content
+    recordError(decoder, parsed.problem)
     return ''
   }
   if (!Array.isArray(value)) {

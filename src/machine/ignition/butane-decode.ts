@@ -1,4 +1,4 @@
-import { decodeBase64 } from '../../base/go/decode-content.ts'
+import { decodeBase64 } from '../../base/go/base64.ts'
 import { goQuote } from '../../base/go/quote.ts'
 import type {
   GoYamlDocument,

@@ -1,5 +1,5 @@
 import { gzipSync } from 'fflate'
-import { decodeBase64 } from '../../base/go/decode-content.ts'
+import { decodeBase64 } from '../../base/go/base64.ts'
 import { type GunzipResult, gunzip } from '../../base/go/gunzip.ts'
 import { decodeUtf8Lossless } from '../../base/text/utf8.ts'
 
@@ -126,7 +126,7 @@ const BAD_CHARACTER = 'invalid data character'
 function validateBase64Data(data: string): string | undefined {
   if (/[^A-Za-z0-9+/=]/.test(data)) return BAD_CHARACTER
   const decoded = decodeBase64(data)
-  return decoded.kind === 'failed' ? /illegal[^"]*/.exec(decoded.problem)?.[0] : undefined
+  return decoded.kind === 'failed' ? decoded.problem : undefined
 }
 
 function validateEscapedData(data: string): string | undefined {

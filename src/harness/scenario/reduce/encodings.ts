@@ -1,7 +1,7 @@
 // Changes the text inside an encoding. Data that cannot be decoded is replaced by data that fails alike.
 
 import { gzipSync, strToU8 } from 'fflate'
-import { decodeBase64 } from '../../../base/go/decode-content.ts'
+import { decodeBase64 } from '../../../base/go/base64.ts'
 import { decodeLatin1, gunzip } from '../../../base/go/gunzip.ts'
 import { decodeDataUrl, validateDataUrl } from '../../../machine/ignition/data-url.ts'
 import { decodeDocument, encodeDocument } from '../serialize/companion-files.ts'
