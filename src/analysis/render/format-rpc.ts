@@ -1,3 +1,4 @@
+import { toByteArray } from '../../base/text/bytes.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import { truncate } from '../../base/text/truncate.ts'
 import { decodeUtf8Lossless } from '../../base/text/utf8.ts'
@@ -170,8 +171,7 @@ export function summarizeRpcResponse(
   }
 }
 
-const decodeBytes = (bytes = ''): string =>
-  decodeUtf8Lossless(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)))
+const decodeBytes = (bytes = ''): string => decodeUtf8Lossless(toByteArray(bytes))
 
 const decodeValue = ({ value, ignoreValue }: RpcFields): string =>
   ignoreValue ? SAME_VALUE : formatValue(decodeBytes(value))

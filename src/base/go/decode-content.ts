@@ -1,5 +1,6 @@
+import { toByteString } from '../text/bytes.ts'
 import { type DecodedContent, decodeBase64 } from './base64.ts'
-import { decodeLatin1, gunzip } from './gunzip.ts'
+import { gunzip } from './gunzip.ts'
 
 const BASE64 = new Set(['b64', 'base64'])
 const GZIP = new Set(['gz', 'gzip'])
@@ -24,7 +25,7 @@ export function decodeContent(content: string, encoding: string): DecodedContent
 function decodeGzip(compressed: string): DecodedContent {
   const result = gunzip(compressed)
   if (result.kind === 'decompressed')
-    return { kind: 'decoded', content: decodeLatin1(result.bytes) }
+    return { kind: 'decoded', content: toByteString(result.bytes) }
   return { kind: 'failed', problem: `Unable to decode gzip: "${result.problem}"` }
 }
 

@@ -1,3 +1,5 @@
+import { decodeHex } from '../text/bytes.ts'
+
 /** Form fields with their values in order, like Go's `url.Values`. */
 export type FormValues = ReadonlyMap<string, readonly string[]>
 
@@ -34,7 +36,5 @@ export function unescapeBytes(text: string, mode: 'path' | 'form'): string | und
   const spaced = mode === 'form' && text.includes('+') ? text.replaceAll('+', ' ') : text
   if (!spaced.includes('%')) return spaced
   if (INVALID_ESCAPE.test(spaced)) return undefined
-  return spaced.replace(/%(..)/g, (_, digits: string) =>
-    String.fromCharCode(Number.parseInt(digits, 16)),
-  )
+  return spaced.replace(/%(..)/g, (_, digits: string) => decodeHex(digits))
 }

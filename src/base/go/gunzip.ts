@@ -1,6 +1,7 @@
-import { Gunzip, strFromU8 } from 'fflate'
+import { Gunzip } from 'fflate'
 import { throwIssue } from '../errors.ts'
 import { formatMebibytes, MAX_DECOMPRESSED_BYTES } from '../limits.ts'
+import { toByteArray } from '../text/bytes.ts'
 
 export type GunzipResult =
   | { readonly kind: 'decompressed'; readonly bytes: Uint8Array }
@@ -27,7 +28,7 @@ export function isGzip(text: string): boolean {
  * @throws {SimError} GZIP_TOO_LARGE.
  */
 export function gunzip(compressed: string): GunzipResult {
-  const bytes = Uint8Array.from(compressed, (char) => char.charCodeAt(0) & 0xff)
+  const bytes = toByteArray(compressed)
   if (bytes.length < HEADER_LENGTH) {
     return { kind: 'corrupt', problem: bytes.length === 0 ? 'EOF' : 'unexpected EOF' }
   }
@@ -66,11 +67,6 @@ function inflate(bytes: Uint8Array): Uint8Array | undefined {
     output.set(chunk, size)
   }
   return output
-}
-
-/** Converts bytes to a string with one character per byte. */
-export function decodeLatin1(bytes: Uint8Array): string {
-  return strFromU8(bytes, true)
 }
 
 /** Reads ISIZE from the gzip trailer: the uncompressed length modulo 2^32. */

@@ -1,3 +1,5 @@
+import { toByteArray, toByteString } from './bytes.ts'
+
 /**
  * An invalid byte maps to a lone surrogate, which valid text never contains: 0xe9 becomes U+DCE9.
  */
@@ -48,15 +50,12 @@ export function escapedByteAt(text: string, at: number): number | undefined {
 
 /** Encodes text as UTF-8, with one character per byte. A lone surrogate becomes U+FFFD. */
 export function encodeUtf8(text: string): string {
-  if (!/[\x80-\uffff]/.test(text)) return text
-  let bytes = ''
-  for (const byte of new TextEncoder().encode(text)) bytes += String.fromCharCode(byte)
-  return bytes
+  return /[\x80-\uffff]/.test(text) ? toByteString(new TextEncoder().encode(text)) : text
 }
 
 /** Decodes UTF-8 that has one character per byte. An invalid sequence becomes U+FFFD. */
 export function decodeUtf8(bytes: string): string {
   if (!/[\x80-\uffff]/.test(bytes)) return bytes
   const decoder = new TextDecoder('utf-8', { ignoreBOM: true })
-  return decoder.decode(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)))
+  return decoder.decode(toByteArray(bytes))
 }

@@ -1,3 +1,4 @@
+import { formatHexByte } from '../../base/text/bytes.ts'
 import type { Message } from '../api/schema.ts'
 import { type Invocation, isFlagSet } from './args.ts'
 
@@ -8,9 +9,7 @@ type KeyValue = Message<'KeyValue'>
 /** Returns the bytes unchanged or, with `--hex`, as escapes such as `\x61`. */
 function formatBytes(invocation: Pick<Invocation, 'flags'>, bytes: string): string {
   if (!isFlagSet(invocation, 'hex')) return bytes
-  return Array.from(bytes, (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`).join(
-    '',
-  )
+  return Array.from(bytes, (byte) => `\\x${formatHexByte(byte)}`).join('')
 }
 
 /** Formats a key and its value on separate lines. */

@@ -1,3 +1,4 @@
+import { encodeLittleEndian } from '../../base/text/bytes.ts'
 import type { Message } from './message.ts'
 
 /** A ReadIndex request that waits for a quorum to confirm that the leader is still in office. */
@@ -36,9 +37,7 @@ export function latestReadContext({ pending }: ReadQueue): string {
 /** Assigns the next sequence number and encodes it as eight little-endian bytes. */
 export function nextSequenceContext(queue: ReadQueue): string {
   queue.sequence += 1
-  const { sequence } = queue
-  const bytes = Array.from({ length: 8 }, (_, byte) => Math.floor(sequence / 256 ** byte) % 256)
-  return String.fromCharCode(...bytes)
+  return encodeLittleEndian(queue.sequence, 8)
 }
 
 /** Adds `node` to the confirmations of the pending read at `position`, if there is one. */

@@ -1,6 +1,8 @@
 import { sha1 } from '@noble/hashes/legacy.js'
+import { bytesToHex } from '@noble/hashes/utils.js'
 import { memoize } from '../../base/memoize.ts'
 import { compareStrings } from '../../base/sorted.ts'
+import { decodeHex, toByteArray } from '../../base/text/bytes.ts'
 
 /**
  * A 64-bit member or cluster ID in lowercase hex without leading zeros, as etcd prints it. Use
@@ -9,12 +11,9 @@ import { compareStrings } from '../../base/sorted.ts'
 export type HexId = string
 
 /** Returns the first 8 bytes (big-endian) of the SHA-1 of a byte string. */
-const hashToId = memoize((text: string): HexId => {
-  const input = Uint8Array.from(text, (char) => char.charCodeAt(0))
-  let hex = ''
-  for (const byte of sha1(input).subarray(0, 8)) hex += byte.toString(16).padStart(2, '0')
-  return trimLeadingZeros(hex)
-})
+const hashToId = memoize(
+  (text: string): HexId => trimLeadingZeros(bytesToHex(sha1(toByteArray(text)).subarray(0, 8))),
+)
 
 function trimLeadingZeros(hex: string): HexId {
   const trimmed = hex.replace(/^0+/, '')
@@ -49,8 +48,7 @@ export function computeAddedMemberId(peerUrls: readonly string[], unixSeconds: n
  */
 export function computeClusterId(members: readonly HexId[]): HexId {
   const padded = members.map((id) => id.padStart(16, '0')).sort(compareStrings)
-  const bytes = padded.join('').replace(/../g, (pair) => String.fromCharCode(Number(`0x${pair}`)))
-  return hashToId(bytes)
+  return hashToId(decodeHex(padded.join('')))
 }
 
 /** Compares two IDs numerically, for use with `sort`. */

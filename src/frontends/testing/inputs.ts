@@ -4,6 +4,7 @@
 import * as fc from 'fast-check'
 import { throwIssue } from '../../base/errors.ts'
 import { Random } from '../../base/random.ts'
+import { toEscape } from '../../base/text/escape.ts'
 import { formatLiteral } from '../../base/text/format-literal.ts'
 import { truncate } from '../../base/text/truncate.ts'
 import { type Drawn, draw } from './fault-arbitrary.ts'
@@ -126,6 +127,5 @@ function formatPrimitive(value: unknown): string {
   if (typeof value !== 'string') return fc.stringify(value)
   if (/^[ -~]*$/.test(value)) return formatLiteral(value)
   // Other characters may not survive a terminal and the clipboard.
-  const toEscape = (unit: string) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`
   return JSON.stringify(value).replace(/[^ -~]/g, toEscape)
 }

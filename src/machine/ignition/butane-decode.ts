@@ -14,6 +14,7 @@ import {
   resolveScalarV3,
   shortYamlTag,
 } from '../../base/go/yaml-v3-scalar.ts'
+import { toByteArray } from '../../base/text/bytes.ts'
 import { decodeUtf8Lossless } from '../../base/text/utf8.ts'
 import type { TypedStruct, TypedValue } from '../cloudinit/decode.ts'
 import { keyText } from './butane-report.ts'
@@ -309,5 +310,5 @@ function decodeBinary(text: string): string {
   if (decoded.kind === 'failed') {
     throw new FatalDecodeError('yaml: !!binary value contains invalid base64 data')
   }
-  return decodeUtf8Lossless(Uint8Array.from(decoded.content, (byte) => byte.charCodeAt(0)))
+  return decodeUtf8Lossless(toByteArray(decoded.content))
 }

@@ -1,7 +1,8 @@
 import { gzipSync } from 'fflate'
 import { decodeBase64 } from '../../base/go/base64.ts'
 import { type GunzipResult, gunzip } from '../../base/go/gunzip.ts'
-import { decodeUtf8Lossless } from '../../base/text/utf8.ts'
+import { decodeHex, toByteArray, toByteString } from '../../base/text/bytes.ts'
+import { decodeUtf8Lossless, encodeUtf8 } from '../../base/text/utf8.ts'
 
 export interface DataUrl {
   readonly url: string
@@ -34,11 +35,7 @@ export function encodeDataUrl(text: string, mayCompress: boolean): DataUrl {
   return { url: `data:${plain}`, compression: '' }
 }
 
-function toBase64(bytes: Uint8Array): string {
-  let characters = ''
-  for (const byte of bytes) characters += String.fromCharCode(byte)
-  return btoa(characters)
-}
+const toBase64 = (bytes: Uint8Array): string => btoa(toByteString(bytes))
 
 /**
  * Decodes and decompresses a `data:` URL. Returns undefined for other schemes and for invalid data.
@@ -62,18 +59,12 @@ export function readDataUrl(url: string, compression: string): GunzipResult | un
     return undefined
   }
   if (compression === 'gzip') return gunzip(characters)
-  const bytes = Uint8Array.from(characters, (character) => character.charCodeAt(0))
-  return { kind: 'decompressed', bytes }
+  return { kind: 'decompressed', bytes: toByteArray(characters) }
 }
 
 /** Percent-decodes to a string with one character per byte. */
-function percentDecode(data: string): string {
-  let characters = ''
-  for (const byte of new TextEncoder().encode(data)) characters += String.fromCharCode(byte)
-  return characters.replace(/%([\da-f]{2})/gi, (_, hex) =>
-    String.fromCharCode(Number.parseInt(hex, 16)),
-  )
-}
+const percentDecode = (data: string): string =>
+  encodeUtf8(data).replace(/%([\da-f]{2})/gi, (_, hex) => decodeHex(hex))
 
 /**
  * Returns Ignition's error for an invalid `data:` URL, or undefined.

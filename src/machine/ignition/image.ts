@@ -2,8 +2,8 @@
 
 import { sha256, sha512 } from '@noble/hashes/sha2.js'
 import { bytesToHex } from '@noble/hashes/utils.js'
-import { decodeLatin1 } from '../../base/go/gunzip.ts'
 import { goQuote } from '../../base/go/quote.ts'
+import { toByteString } from '../../base/text/bytes.ts'
 import {
   boolField,
   stringField,
@@ -156,7 +156,7 @@ export const HASH_NOTE = ' #hash-of-original:'
 
 export function hashContent(name: string | undefined, bytes: Uint8Array) {
   const actual = bytesToHex((name === 'sha256' ? sha256 : sha512)(bytes))
-  return { actual, original: decodeLatin1(bytes).split(HASH_NOTE)[1]?.trim() ?? actual }
+  return { actual, original: toByteString(bytes).split(HASH_NOTE)[1]?.trim() ?? actual }
 }
 
 /** Returns who may use the files and directories. See `ConfigFilesWritten`. */

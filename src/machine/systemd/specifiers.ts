@@ -1,3 +1,5 @@
+import { decodeHex, formatHexByte } from '../../base/text/bytes.ts'
+
 /** The machine-specific values of `%` specifiers. */
 export interface Specifiers {
   /** `%m`: 32 lowercase hexadecimal digits. */
@@ -70,11 +72,7 @@ export function resolveSpecifiers(
 }
 
 const unescapeName = (name: string): string =>
-  name
-    .replaceAll('-', '/')
-    .replace(/\\x([0-9a-f]{2})/g, (_, code: string) =>
-      String.fromCharCode(Number.parseInt(code, 16)),
-    )
+  name.replaceAll('-', '/').replace(/\\x([0-9a-f]{2})/g, (_, code: string) => decodeHex(code))
 
 /** Escapes a path for use in a unit name, like `systemd-escape --path`. */
 export function escapePath(path: string): string {
@@ -85,5 +83,4 @@ export function escapePath(path: string): string {
 
 const escapePart = (part: string): string => part.replace(/[^A-Za-z0-9:_.]/g, escapeCharacter)
 
-const escapeCharacter = (character: string): string =>
-  `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`
+const escapeCharacter = (character: string): string => `\\x${formatHexByte(character)}`

@@ -2,7 +2,8 @@ import { gzipSync } from 'node:zlib'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { decodeContent } from '../../../src/base/go/decode-content.ts'
-import { decodeLatin1, gunzip } from '../../../src/base/go/gunzip.ts'
+import { gunzip } from '../../../src/base/go/gunzip.ts'
+import { toByteString } from '../../../src/base/text/bytes.ts'
 import { decompressUserData } from '../../../src/machine/cloudinit/user-data.ts'
 
 const compress = (bytes: Uint8Array): string => gzipSync(bytes).toString('latin1')
@@ -13,7 +14,7 @@ test('decompresses arbitrary gzipped bytes', () => {
       const result = gunzip(compress(bytes))
 
       if (result.kind === 'corrupt') throw new Error(result.problem)
-      expect(decodeLatin1(result.bytes)).toBe(Buffer.from(bytes).toString('latin1'))
+      expect(toByteString(result.bytes)).toBe(Buffer.from(bytes).toString('latin1'))
     }),
   )
 })

@@ -1,6 +1,7 @@
 import { unescapeBytes } from '../../../base/go/form.ts'
 import { cleanRoute } from '../../../base/go/path.ts'
 import { memoizeLast } from '../../../base/memoize.ts'
+import { formatHexByte } from '../../../base/text/bytes.ts'
 import type { Method } from '../../../sim/network/http.ts'
 
 /** An HTTP request target, parsed as Go's server parses it. */
@@ -48,7 +49,5 @@ const CONTROL = /[^ -~\x80-\uffff]/
 const ESCAPED = /[^A-Za-z0-9\-_.~$&+,/:;=@]/g
 
 function escapePath(path: string): string {
-  return path.replace(ESCAPED, (byte) => {
-    return `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`
-  })
+  return path.replace(ESCAPED, (byte) => `%${formatHexByte(byte).toUpperCase()}`)
 }

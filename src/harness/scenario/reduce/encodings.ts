@@ -1,8 +1,9 @@
 // Changes the text inside an encoding. Data that cannot be decoded is replaced by data that fails alike.
 
-import { gzipSync, strToU8 } from 'fflate'
+import { gzipSync } from 'fflate'
 import { decodeBase64 } from '../../../base/go/base64.ts'
-import { decodeLatin1, gunzip } from '../../../base/go/gunzip.ts'
+import { gunzip } from '../../../base/go/gunzip.ts'
+import { formatHexByte, toByteArray, toByteString } from '../../../base/text/bytes.ts'
 import { decodeDataUrl, validateDataUrl } from '../../../machine/ignition/data-url.ts'
 import { decodeDocument, encodeDocument } from '../serialize/companion-files.ts'
 
@@ -38,8 +39,8 @@ export const inGzip =
   (data) => {
     const result = gunzip(data)
     if (result.kind !== 'decompressed') return blank(data.slice(0, GZIP_HEADER_LENGTH))
-    return through(data, decodeLatin1(result.bytes), change, (bytes) =>
-      decodeLatin1(gzipSync(strToU8(bytes, true), { mtime: 0 })),
+    return through(data, toByteString(result.bytes), change, (bytes) =>
+      toByteString(gzipSync(toByteArray(bytes), { mtime: 0 })),
     )
   }
 
@@ -50,7 +51,7 @@ export const inDataUrl =
     const data = url.slice(head.length)
     if (validateDataUrl(url) !== undefined) return head + blank(data)
     if (head.endsWith(';base64,')) return head + inBase64(change)(data)
-    const toEscape = (byte: string) => `%${byte.charCodeAt(0).toString(16).padStart(2, '0')}`
+    const toEscape = (byte: string) => `%${formatHexByte(byte)}`
     const bytes = encodeDocument(decodeDataUrl(url, '') ?? '')
     return head + through(data, bytes, change, (text) => text.replace(/[^\w.-]/g, toEscape))
   }

@@ -1,4 +1,5 @@
 import { hashText } from '../../../base/hash.ts'
+import { toByteArray } from '../../../base/text/bytes.ts'
 import { createSourceText } from '../../../base/text/source.ts'
 import { decodeUtf8Lossless, encodeUtf8, escapedByteAt } from '../../../base/text/utf8.ts'
 import { parseYaml, toPlainValue } from '../../../base/text/yaml.ts'
@@ -82,6 +83,4 @@ export function encodeDocument(text: string): Bytes {
 
 /** The inverse of `encodeDocument`. */
 export const decodeDocument = (bytes: Bytes): string =>
-  bytes.startsWith('\x1f\x8b')
-    ? bytes
-    : decodeUtf8Lossless(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)))
+  bytes.startsWith('\x1f\x8b') ? bytes : decodeUtf8Lossless(toByteArray(bytes))

@@ -1,3 +1,6 @@
+import { formatHexByte } from '../../../base/text/bytes.ts'
+import { encodeUtf8 } from '../../../base/text/utf8.ts'
+
 /** The prefix of a gRPC message: a one-byte compressed flag and a four-byte length. */
 const PREFIX_BYTES = 5
 
@@ -96,10 +99,5 @@ export function encodeGrpcFrames(messages: readonly Uint8Array[]): Buffer {
  * Source: grpc-go v1.33.3, internal/transport/http_util.go, encodeGrpcMessage.
  */
 export function encodeGrpcMessage(text: string): string {
-  if (/^[ -$&-~]*$/.test(text)) return text
-  return Array.from(Buffer.from(text, 'utf8'), (byte) =>
-    byte >= 0x20 && byte <= 0x7e && byte !== 0x25
-      ? String.fromCharCode(byte)
-      : `%${byte.toString(16).toUpperCase().padStart(2, '0')}`,
-  ).join('')
+  return encodeUtf8(text).replace(/[^ -$&-~]/g, (byte) => `%${formatHexByte(byte).toUpperCase()}`)
 }

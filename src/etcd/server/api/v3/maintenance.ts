@@ -1,4 +1,5 @@
 import { sha256 } from '@noble/hashes/sha2.js'
+import { toByteArray, toByteString } from '../../../../base/text/bytes.ts'
 import { encodeUtf8 } from '../../../../base/text/utf8.ts'
 import type { System } from '../../../../sim/host/system.ts'
 import { internalErrorMessage } from '../../../api/errors.ts'
@@ -167,7 +168,7 @@ function sendSnapshot(server: ApiMember, call: V3Call, system: System): void {
   for (let from = 0; from < data.length; from += CHUNK_BYTES) {
     const chunk = data.slice(from, from + CHUNK_BYTES)
     const remainingBytes = Math.max(0, data.length - from - CHUNK_BYTES)
-    hash.update(Uint8Array.from(chunk, (byte) => byte.charCodeAt(0)))
+    hash.update(toByteArray(chunk))
     sendRpcResponse(
       server,
       call,
@@ -176,7 +177,7 @@ function sendSnapshot(server: ApiMember, call: V3Call, system: System): void {
     )
   }
   logLine(system, 'I', RPC, 'sending database sha256 checksum to client [32 bytes]')
-  const digest = String.fromCharCode(...hash.digest())
+  const digest = toByteString(hash.digest())
   sendRpcResponse(server, call, typedMessage('SnapshotResponse', { blob: digest, version }), system)
   logLine(system, 'I', RPC, `successfully sent database snapshot to client ${size}`)
   closeRpcStream(server, call, system)

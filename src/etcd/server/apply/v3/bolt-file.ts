@@ -1,4 +1,5 @@
 import { compareStrings } from '../../../../base/sorted.ts'
+import { encodeLittleEndian } from '../../../../base/text/bytes.ts'
 
 /** A bbolt bucket. Keys and values are byte strings, and keys must not be empty. */
 export interface Bucket {
@@ -65,7 +66,7 @@ function bucketValue(pages: string[], items: readonly Item[]): string {
   const size = items.reduce((sum, item) => sum + sizeOf(item), PAGE_HEADER_BYTES)
   const isInline = size <= MAX_INLINE_BYTES
   const root = isInline ? 0 : addTree(pages, items)
-  return `${littleEndian(root, 8)}${littleEndian(0, 8)}${isInline ? encodePage(0, items) : ''}`
+  return `${encodeLittleEndian(root, 8)}${encodeLittleEndian(0, 8)}${isInline ? encodePage(0, items) : ''}`
 }
 
 /** Builds a B+tree over the items, bottom up, and returns the ID of its root page. */
@@ -121,9 +122,13 @@ function encodePage(id: number, items: readonly Item[]): string {
   for (const item of items) {
     const { key, value, isBucket = false, page } = item
     const location =
-      littleEndian(offset - headers.length * ITEM_HEADER_BYTES, 4) + littleEndian(key.length, 4)
-    if (page !== undefined) headers.push(location + littleEndian(page, 8))
-    else headers.push(littleEndian(isBucket ? 1 : 0, 4) + location + littleEndian(value.length, 4))
+      encodeLittleEndian(offset - headers.length * ITEM_HEADER_BYTES, 4) +
+      encodeLittleEndian(key.length, 4)
+    if (page !== undefined) headers.push(location + encodeLittleEndian(page, 8))
+    else
+      headers.push(
+        encodeLittleEndian(isBucket ? 1 : 0, 4) + location + encodeLittleEndian(value.length, 4),
+      )
     contents.push(key, value)
     offset += key.length + value.length
     size += sizeOf(item)
@@ -142,10 +147,10 @@ interface PageHeader {
 }
 
 const encodePageHeader = ({ id, kind, count, overflow }: PageHeader): string =>
-  littleEndian(id, 8) +
-  littleEndian(PAGE_KIND[kind], 2) +
-  littleEndian(count, 2) +
-  littleEndian(overflow, 4)
+  encodeLittleEndian(id, 8) +
+  encodeLittleEndian(PAGE_KIND[kind], 2) +
+  encodeLittleEndian(count, 2) +
+  encodeLittleEndian(overflow, 4)
 
 interface Meta {
   readonly id: number
@@ -157,13 +162,16 @@ interface Meta {
 
 function metaPage({ id, root, count, transaction }: Meta): string {
   const start =
-    littleEndian(MAGIC, 4) +
-    littleEndian(VERSION, 4) +
-    littleEndian(PAGE_BYTES, 4) +
-    littleEndian(0, 4)
+    encodeLittleEndian(MAGIC, 4) +
+    encodeLittleEndian(VERSION, 4) +
+    encodeLittleEndian(PAGE_BYTES, 4) +
+    encodeLittleEndian(0, 4)
   const locations =
-    littleEndian(root, 8) + littleEndian(0, 8) + NO_FREELIST + littleEndian(count, 8)
-  const meta = start + locations + littleEndian(transaction, 8)
+    encodeLittleEndian(root, 8) +
+    encodeLittleEndian(0, 8) +
+    NO_FREELIST +
+    encodeLittleEndian(count, 8)
+  const meta = start + locations + encodeLittleEndian(transaction, 8)
   const page = encodePageHeader({ id, kind: 'meta', count: 0, overflow: 0 }) + meta + checksum(meta)
   return page.padEnd(PAGE_BYTES, '\0')
 }
@@ -174,16 +182,7 @@ function checksum(bytes: string): string {
   for (let index = 0; index < bytes.length; index += 1) {
     hash = BigInt.asUintN(64, (hash ^ BigInt(bytes.charCodeAt(index))) * 0x100000001b3n)
   }
-  return littleEndian(Number(hash & 0xffffffffn), 4) + littleEndian(Number(hash >> 32n), 4)
-}
-
-/** Encodes an unsigned integer as `length` little-endian bytes. */
-function littleEndian(value: number, length: number): string {
-  let bytes = ''
-  let rest = value
-  for (let index = 0; index < length; index += 1) {
-    bytes += String.fromCharCode(rest % 256)
-    rest = Math.floor(rest / 256)
-  }
-  return bytes
+  return (
+    encodeLittleEndian(Number(hash & 0xffffffffn), 4) + encodeLittleEndian(Number(hash >> 32n), 4)
+  )
 }

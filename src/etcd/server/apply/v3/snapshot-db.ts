@@ -1,5 +1,6 @@
 import { hashSync } from 'bcryptjs'
 import { hashToHexId } from '../../../../base/hash.ts'
+import { decodeHex } from '../../../../base/text/bytes.ts'
 import { decodeUtf8 } from '../../../../base/text/utf8.ts'
 import { encodeVarint } from '../../../../base/varint.ts'
 import type { AuthStore, Permission, User } from '../../../auth/store.ts'
@@ -64,10 +65,8 @@ const leaseEntries = ({ byId }: Lessor): Entries =>
     varintField(1, id) + varintField(2, ttlSeconds),
   ])
 
-function encodeLeaseId(id: Int64Text): string {
-  const digits = BigInt.asUintN(64, BigInt(id)).toString(16).padStart(16, '0')
-  return digits.replace(/../g, (pair) => String.fromCharCode(Number.parseInt(pair, 16)))
-}
+const encodeLeaseId = (id: Int64Text): string =>
+  decodeHex(BigInt.asUintN(64, BigInt(id)).toString(16).padStart(16, '0'))
 
 const alarmBytes = ({ memberId, alarm }: Alarm): string =>
   (memberId === '0' ? '' : varintField(1, memberId)) + varintField(2, alarm)
