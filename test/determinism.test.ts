@@ -23,8 +23,9 @@ const DETERMINISTIC_FOLDERS = [
   'harness/view',
 ]
 
+/** base/date.ts uses `Date` as a `Calendar`, which reads no clock if it has an argument. Its methods without `UTC` depend on the time zone. */
 const NONDETERMINISTIC_API =
-  /\b(Math\.(random|log|exp|pow|sin|cos)|Date\.now|new Date|performance\.|setTimeout|setInterval|setImmediate|process\.(env|hrtime|cpuUsage)|localeCompare|toLocale\w+|Intl\.|structuredClone)/
+  /\b(Math\.(random|log|exp|pow|sin|cos)|Date\.(now|parse)|new Date|new Calendar(?!\([^)])|performance\.|setTimeout|setInterval|setImmediate|process\.(env|hrtime|cpuUsage)|[gs]et(FullYear|Month|Date|Day|Hours|Minutes|TimezoneOffset)\(|localeCompare|toLocale\w+|Intl\.|structuredClone)/
 const ASYNCHRONY = /\b(async|await) /
 /** The step runner awaits a front end, which advances the time. It is not part of simulated state. */
 const MAY_AWAIT = 'step-runner.ts'
