@@ -103,14 +103,8 @@ export function lintUnitContent(text: string, path: ButanePath): readonly UnitIs
   const lines = text.split('\n')
   const ignored = parseUnitFile('', text).flatMap((line): UnitIssue[] => {
     if (line.kind === 'assignment') return []
-    const [, number = '1', problem = ''] = /^:(\d+): (.*)$/s.exec(line.warning) ?? []
-    return [
-      {
-        path,
-        line: findContinuationStart(lines, Number(number)),
-        text: lintWarning('IGNORED_LINE', { reason: problem }),
-      },
-    ]
+    const text = lintWarning('IGNORED_LINE', { reason: line.warning })
+    return [{ path, line: findContinuationStart(lines, line.line), text }]
   })
   const placeholders = lines.flatMap((line, at): UnitIssue[] => {
     const found = PLACEHOLDER.exec(line)?.[0]
@@ -146,8 +140,8 @@ function lintMergedUnit(
   { name, loadError }: UnitDefinition,
   path: ButanePath,
 ): readonly UnitIssue[] {
-  if (loadError === null || loadError === `Unit ${name} is masked.`) return []
-  const hasSeveralCommands = loadError.includes('more than one ExecStart=')
-  const data = { unit: name, reason: loadError, hasSeveralCommands }
+  if (loadError === null || loadError.kind === 'masked') return []
+  const hasSeveralCommands = loadError.kind === 'several-commands'
+  const data = { unit: name, reason: loadError.message, hasSeveralCommands }
   return [{ path, line: undefined, text: lintWarning('UNIT_LOAD_FAILED', data) }]
 }

@@ -1,17 +1,23 @@
 import { imageOf } from '../image/image.ts'
 import { idleUnit } from '../image/stock-units.ts'
 import { findUnit, isUp, type Job, log, type Supervisor, type Unit } from './state.ts'
-import { loadUnit } from './unit.ts'
+import { type LoadError, loadUnit } from './unit.ts'
 
 /** The jobs that one request pulls in, in the order found. A unit's last job is the one queued. */
 export type Transaction = Map<Unit, readonly Job['kind'][]>
+
+/** Why a request is rejected, and systemd's message. */
+interface Rejection {
+  readonly kind: 'invalid-name' | 'not-found' | 'masked' | 'bad-setting'
+  readonly message: string
+}
 
 /**
  * Adds a job and the jobs that it pulls in to a transaction. A start also starts the unit's
  * `Requires=`, `BindsTo=` and `Wants=`, and stops its `Conflicts=`. A stop or restart propagates to
  * the units that require this one.
  *
- * @returns systemd's error message if the unit, or one that it requires, is missing or invalid.
+ * @returns The rejection if the unit, or one that it requires, is missing or invalid.
  *
  * Source: systemd 252, systemd.unit(5).
  */
@@ -20,12 +26,13 @@ export function planJobs(
   transaction: Transaction,
   kind: Job['kind'],
   name: string,
-): string | undefined {
-  if (!/.\.[a-z]+$/.test(name)) return `Unit name ${name} is not valid.`
+): Rejection | undefined {
+  if (!/.\.[a-z]+$/.test(name))
+    return { kind: 'invalid-name', message: `Unit name ${name} is not valid.` }
   const unit = findUnit(systemd, name) ?? readUnit(systemd, name)
-  if (unit === undefined) return `Unit ${name} not found.`
+  if (unit === undefined) return { kind: 'not-found', message: `Unit ${name} not found.` }
   const { loadError, requires, wants } = unit.definition
-  if (loadError !== null && kind !== 'stop') return formatLoadError(unit)
+  if (loadError !== null && kind !== 'stop') return toRejection(unit.definition.name, loadError)
   const planned = transaction.get(unit) ?? []
   // A planned restart already includes a start.
   if (planned.includes(kind) || (kind === 'start' && planned.at(-1) === 'restart')) return undefined
@@ -44,21 +51,23 @@ export function planJobs(
     if (imageOf(systemd.files).dropsIncompleteJobs) {
       transaction.delete(unit)
       // Departure: systemd logs this only at the level debug.
-      log(systemd, `${name}: Cannot add dependency job: ${problem}`)
+      log(systemd, `${name}: Cannot add dependency job: ${problem.message}`)
     }
     return problem
   }
   for (const other of wants) {
-    const problem = planJobs(systemd, transaction, 'start', other) ?? ''
+    const problem = planJobs(systemd, transaction, 'start', other)
     // systemd logs nothing for a wanted unit that is missing or masked.
-    if (!problem.endsWith('setting.')) continue
-    log(systemd, `${other}: Cannot add dependency job, ignoring: ${problem}`)
+    if (problem?.kind !== 'bad-setting') continue
+    log(systemd, `${other}: Cannot add dependency job, ignoring: ${problem.message}`)
   }
   return undefined
 }
 
-const formatLoadError = ({ definition: { name, loadError } }: Unit): string =>
-  loadError?.endsWith('masked.') === true ? loadError : `Unit ${name} has a bad unit file setting.`
+const toRejection = (name: string, { kind, message }: LoadError): Rejection =>
+  kind === 'masked'
+    ? { kind, message }
+    : { kind: 'bad-setting', message: `Unit ${name} has a bad unit file setting.` }
 
 const areInConflict = ({ definition: one }: Unit, { definition: other }: Unit): boolean =>
   one.conflicts.includes(other.name) || other.conflicts.includes(one.name)
@@ -108,7 +117,7 @@ export function reloadUnits(systemd: Supervisor): void {
 function logWarnings(systemd: Supervisor, { definition }: Unit): void {
   const { name, warnings, loadError } = definition
   for (const warning of warnings) log(systemd, warning)
-  if (loadError?.endsWith('Refusing.') === true) log(systemd, `${name}: ${loadError}`)
+  if (loadError && loadError.kind !== 'masked') log(systemd, `${name}: ${loadError.message}`)
 }
 
 /**

@@ -29,7 +29,7 @@ export function requestJob(
 ): string | undefined {
   const transaction: Transaction = new Map()
   const problem = planJobs(systemd, transaction, kind, name)
-  if (problem !== undefined) return problem
+  if (problem !== undefined) return problem.message
   for (const [unit, kinds] of transaction) queueJob(unit, kinds.at(-1) ?? kind)
   breakCycles(systemd, name)
   runJobs(systemd)

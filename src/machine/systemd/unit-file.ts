@@ -10,7 +10,12 @@ export interface Assignment {
 /** A parsed line: an assignment, or systemd's warning about a line that it ignores. */
 export type UnitLine =
   | { readonly kind: 'assignment'; readonly assignment: Assignment }
-  | { readonly kind: 'ignored'; readonly warning: string }
+  | {
+      readonly kind: 'ignored'
+      readonly path: string
+      readonly line: number
+      readonly warning: string
+    }
 
 /** A logical line. `line` is the number of its last physical line. */
 interface JoinedLine {
@@ -36,7 +41,9 @@ export function parseUnitFile(path: string, text: string, sections = KNOWN_KEYS)
       if (!sections.has(section) && !section.startsWith('X-')) {
         lines.push({
           kind: 'ignored',
-          warning: `${path}:${line}: Unknown section '${section}'. Ignoring.`,
+          path,
+          line,
+          warning: `Unknown section '${section}'. Ignoring.`,
         })
       }
       continue
@@ -44,7 +51,7 @@ export function parseUnitFile(path: string, text: string, sections = KNOWN_KEYS)
     const equals = content.indexOf('=')
     const ignored = ignoredLine(content, section, equals, sections)
     if (ignored !== undefined) {
-      if (ignored !== '') lines.push({ kind: 'ignored', warning: `${path}:${line}: ${ignored}` })
+      if (ignored !== '') lines.push({ kind: 'ignored', path, line, warning: ignored })
       continue
     }
     const key = content.slice(0, equals).trim()

@@ -77,7 +77,7 @@ function playVerification({ dropin, messages, unitRefused }: VerifyCase): string
   const loadErrors =
     unit.loadError === null
       ? []
-      : [`${UNIT}: ${unit.loadError}`, `Unit ${UNIT} has a bad unit file setting.`]
+      : [`${UNIT}: ${unit.loadError.message}`, `Unit ${UNIT} has a bad unit file setting.`]
   return (
     differ('messages', [...printed, ...loadErrors], messages) ??
     differ('refused', unit.loadError !== null, unitRefused)

@@ -42,9 +42,9 @@ describe('unit lookup', () => {
   test('returns undefined for an unknown unit, and masks a unit with an empty file', () => {
     expect(load('nothing.service', {})).toBeUndefined()
     expect(load('etcd', {})).toBeUndefined()
-    expect(load('etcd.service', { '/etc/systemd/system/etcd.service': '' })?.loadError).toBe(
-      'Unit etcd.service is masked.',
-    )
+    expect(
+      load('etcd.service', { '/etc/systemd/system/etcd.service': '' })?.loadError?.message,
+    ).toBe('Unit etcd.service is masked.')
   })
 
   test('finds the shipped fleet.service, which restarts after ten seconds', () => {
@@ -83,14 +83,16 @@ describe('unit file parsing', () => {
   })
 
   test('rejects a service with no ExecStart=, or with two and no reset between them', () => {
-    expect(service('[Service]\nExecStart=/bin/x\nExecStart=/bin/y\n')?.loadError).toMatch(
+    expect(service('[Service]\nExecStart=/bin/x\nExecStart=/bin/y\n')?.loadError?.message).toMatch(
       /^Service has more than one ExecStart= setting/,
     )
     expect(service('[Service]\nExecStart=/bin/x\nExecStart=\nExecStart=/bin/y\n')).toMatchObject({
       commands: [{ program: 'y' }],
       loadError: null,
     })
-    expect(service('[Service]\nExecStart=\n')?.loadError).toMatch(/^Service has no ExecStart=/)
+    expect(service('[Service]\nExecStart=\n')?.loadError?.message).toMatch(
+      /^Service has no ExecStart=/,
+    )
   })
 
   test('ignores an Environment= line with an unbalanced quote', () => {
@@ -249,7 +251,9 @@ test.each([
 
   const loadError = load(`${name}.service`, files)?.loadError
 
-  expect(loadError).toBe(message === undefined ? null : `${message} Refusing.`)
+  expect(loadError === null ? null : loadError?.message).toBe(
+    message === undefined ? null : `${message} Refusing.`,
+  )
 })
 
 test.each([
