@@ -47,8 +47,8 @@ export interface ExpectationResult {
   readonly data?: ViolationData
   /** @internal Present if `actual` describes an `event` assertion. */
   readonly eventMismatch?: Observation['eventMismatch']
-  /** @internal The text of a failed `journal` assertion, if it is written as a plain string. */
-  readonly journalText?: string
+  /** @internal The data that `expected` is formatted from. Absent if the expectation holds. */
+  readonly expectedFields?: object
   /** The number of client operations in a history that was found to be linearizable. */
   readonly operations?: number
 }
@@ -186,6 +186,7 @@ export function createFailure(
 ): ExpectationResult {
   const { timing } = expectation
   const fields = serializeAssertions(assertions, timing)
+  const expectedFields = timing.kind === 'never' ? { never: fields } : fields
   const observed: Record<string, unknown> = {}
   for (const [key, value] of observations.flatMap(({ values = {} }) => Object.entries(values))) {
     observed[key] = key === 'store' ? Object.assign({}, observed.store, value) : value
@@ -199,11 +200,11 @@ export function createFailure(
     holds: false,
     at,
     actual: observations[0]?.actual ?? 'it had held so far',
-    expected: formatFields(timing.kind === 'never' ? { never: fields } : fields, 'all'),
+    expected: formatFields(expectedFields, 'all'),
+    expectedFields,
     received: [...new Set(received)].join(', '),
     observed,
     ...(observations[0]?.eventMismatch && { eventMismatch: observations[0].eventMismatch }),
-    ...(typeof fields.journal === 'string' && { journalText: fields.journal }),
   }
 }
 

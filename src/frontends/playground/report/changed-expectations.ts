@@ -1,8 +1,10 @@
 import { formatEventVerb } from '../../../analysis/render/format-event.ts'
+import { isRecord, isSameJson, valueAt } from '../../../base/json.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { EventMismatch } from '../../../harness/engine/assertions/actual.ts'
-import { endSentence, type RunFailure } from '../../../harness/engine/failure.ts'
+import type { ExpectationResult } from '../../../harness/engine/expectation-result.ts'
+import type { RunFailure } from '../../../harness/engine/failure.ts'
 import type { Aliases } from '../../../harness/engine/run-view.ts'
 import { formatCause } from '../../../harness/report/format-failures.ts'
 import type { Run } from '../../../harness/run/run.ts'
@@ -24,16 +26,11 @@ export function describeChangedExpectations(
     if (event.kind === 'action.applied' && event.action.kind === 'select')
       aliases.set(event.action.name, event.action.machines ?? [])
   }
-  const resolve = (text: string): string =>
-    text.replace(
-      /(?<=on |leader |followers )"([\w-]+)"/g,
-      (_, name) => formatNameList(aliases.get(name) ?? []) || name,
-    )
   return failures
     .filter(({ kind }) => kind !== 'narration')
     .map((failure) => ({
       at: failure.at,
-      text: resolve(describeFailure(failure, expectations, aliases)),
+      text: describeFailure(failure, expectations, aliases),
     }))
 }
 
@@ -50,25 +47,45 @@ function describeEventMismatch({ assertion, count }: EventMismatch, aliases: Ali
 }
 
 function describeFailure(
-  { name, message, expected }: RunFailure,
+  { kind, name, location, message, expected }: RunFailure,
   results: Run['expectations'],
   aliases: Aliases,
 ): string {
-  const { eventMismatch, journalText } =
-    results.find(
-      ({ holds, expectation, actual }) =>
-        !holds && expectation.text === name && endSentence(actual) === message,
-    ) ?? {}
+  const isSource = ({ expectation, holds }: ExpectationResult) =>
+    !holds && expectation.text === name && isSameJson(expectation.location, location)
+  const { eventMismatch, expectedFields } = (kind === 'expectation' && results.find(isSource)) || {}
   if (eventMismatch !== undefined) return describeEventMismatch(eventMismatch, aliases)
-  if (journalText !== undefined)
-    return `The line ${JSON.stringify(journalText)} did not appear in the journal.`
+  const journal = valueAt(expectedFields, ['journal'])
+  if (typeof journal === 'string')
+    return `The line ${JSON.stringify(journal)} did not appear in the journal.`
   // The body of a response is too long for a sentence.
   const actual = formatCause({ message })
     .replace(/^"/, 'The request "')
     .replace(/(: \{.*|\n.*|\.)$/s, '')
-  // Turns `exit-code: 1, output: { contains: "a" }` into `exit code 1, output contains "a"`.
-  const wanted = expected
-    ?.replace(/^response: ".*?", |, on: ".*?"|store: |\{ | \}|[[\]]|:(?= )/g, '')
-    .replace('exit-code', 'exit code')
+  const wanted = expectedFields ? describeFields(expectedFields, aliases) : expected
   return wanted === undefined ? `${actual}.` : `${actual}, but the lesson expects ${wanted}.`
+}
+
+/**
+ * Turns `{ 'exit-code': 1, output: { contains: 'a' } }` into `exit code 1, output contains "a"`. The
+ * request and the machine are left out, because the sentence has named them.
+ */
+function describeFields(fields: object, aliases: Aliases): string {
+  const entries = Object.entries(fields).filter(([, value]) => value !== undefined)
+  const shown = entries.filter(([key]) => key !== 'on' && key !== 'response')
+  const parts = (shown.length > 0 ? shown : entries).map(([key, value]) => {
+    if (key === 'never') return `never ${describeFields(value, aliases)}`
+    if (key === 'store') return describeValue(value)
+    if (key !== 'leader' && key !== 'followers')
+      return `${key === 'exit-code' ? 'exit code' : key} ${describeValue(value)}`
+    return `${key} ${formatNameList([value].flat().flatMap((one) => aliases.get(one) ?? one))}`
+  })
+  return parts.join(', ')
+}
+
+function describeValue(value: unknown): string {
+  if (Array.isArray(value)) return value.map(describeValue).join(', ')
+  if (!isRecord(value)) return JSON.stringify(value)
+  const entries = Object.entries(value).filter(([, item]) => item !== undefined)
+  return entries.map(([key, item]) => `${key} ${describeValue(item)}`).join(', ')
 }
