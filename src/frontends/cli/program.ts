@@ -106,14 +106,13 @@ function formatCommandTerm(command: Command): string {
   return [command.name(), ...usage].join(' ')
 }
 
-/** Words that users try as commands, each with the command line that does what they want. */
+/** Views and options that users try as commands, each with the command line that does what they want. */
 const SUGGESTIONS: ReadonlyMap<string, string> = new Map([
   ['state', 'inspect state FILE'],
   ['reach', 'inspect reach FILE'],
   ['journal', 'inspect journal FILE'],
   ['trace', 'inspect trace FILE'],
   ['shrink', 'run FILE --shrink'],
-  ['enumerate', 'fuzz FILE --every-step'],
   ['bugs', 'list bugs'],
 ])
 
@@ -125,10 +124,7 @@ function failUnknownCommand(program: Command, arg: string, terminal: Terminal): 
   const suggestion = isScenario
     ? `walk ${arg}`
     : (SUGGESTIONS.get(arg) ?? SUGGESTIONS.get(closest ?? '') ?? closest)
-  const hint =
-    arg === 'schema'
-      ? '\n(The JSON Schema of scenarios is the file dist/scenario.schema.json in the package.)'
-      : suggestion && `\n(Did you mean \`${terminal.name} ${suggestion}\`?)`
+  const hint = suggestion && `\n(Did you mean \`${terminal.name} ${suggestion}\`?)`
   return program.error(`error: unknown command '${arg}'${hint ?? ''}`)
 }
 

@@ -443,8 +443,6 @@ describe('invalid input exits with 2 and prints a hint but no stack trace', () =
   const cases: readonly (readonly [string, () => readonly string[]])[] = [
     ['an unknown command', () => ['wlak', 'new-cluster']],
     ['a view without inspect', () => ['journal', 'new-cluster', '--machine', 'm1']],
-    ['a command of 0.3', () => ['enumerate', 'new-cluster']],
-    ['the schema command', () => ['schema']],
     ['inspect without a view', () => ['inspect', 'new-cluster']],
     ['walk without a scenario', () => ['walk']],
     ['a scenario without a command', () => ['new-cluster']],

@@ -158,11 +158,9 @@ test.each([
 
 test.each([
   ['restart: m1', /"reboot" .* or "kill"/],
-  ['block: { from: m1, to: m2 }', /Use "firewall"/],
   ['crsah: m1', /Did you mean "crash"\? \[/],
   ['sedn: m1', /step\. The reference lists/],
   ['start: { machine: m1, args: [] }', /Use "flags"/],
-  ['do: { crash: m1 }', /with `crash: m1`/],
 ])('the error for { %s } gives a fix and no list of steps', (step, fix) => {
   const message = errorOf(toText([`{ at: 1s, ${step} }`]))
 

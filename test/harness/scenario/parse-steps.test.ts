@@ -90,8 +90,6 @@ test('reports all errors at once, with their locations', () => {
     '- { kill: m1, heal: true }',
     '- { at: 40s, kill: m1 }',
     '- { put: { key: a, to: m1 }, ass: x }',
-    '- { do: { kill: m1 } }',
-    '- { do: heal }',
     '- {}',
     '- 4',
     '-',

@@ -445,10 +445,6 @@ const ISSUES = {
     message: (d) => `"${d.name}" does not exist here.`,
     hint: (d) => d.instead,
   }),
-  SCENARIO_NESTED_STEP: defineIssue<{ flat: string }>({
-    message: () => 'A step has no "do": its type is a key of the step itself.',
-    hint: (d) => `Replace "do" and its value with \`${d.flat}\`.`,
-  }),
   SCENARIO_PAST_STEP: defineIssue<{ at: string; now: string }>({
     message: ({ at, now }) => `The time ${at} has passed: the run is at ${now}.`,
     hint: () => 'Count "at" from the start of the run, or remove it to apply the step now.',

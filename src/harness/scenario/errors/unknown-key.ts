@@ -1,5 +1,4 @@
 import { suggestNames } from '../../../base/text/suggest.ts'
-import { truncate } from '../../../base/text/truncate.ts'
 import { DOCUMENTED_STEP_TYPES, STEP_TYPES } from '../steps/registry.ts'
 import { createIssue, type DocumentPath, type ScenarioIssue } from './issues.ts'
 
@@ -8,7 +7,6 @@ export interface UnknownKey {
   /** The location of the mapping. */
   readonly path: DocumentPath
   readonly name: string
-  readonly value: unknown
   /** The keys that the mapping allows. */
   readonly known: readonly string[]
   /** The keys that the enclosing mapping allows. Empty for the root and for an item of a list. */
@@ -33,10 +31,7 @@ const MISTAKEN_KEYS: readonly (readonly [name: string, beside: string, instead: 
     'reboot',
     'Use "reboot" for the machine, or "kill" for etcd, which systemd restarts.',
   ],
-  ['block', 'firewall', 'Use "firewall", which takes the same keys.'],
-  ['respawn', 'crash', 'Write `start: m1`, which repeats the last "start" of that machine.'],
   ['member', 'etcdctl', 'Use "join" to add a member, or write `etcdctl: member remove $m3`.'],
-  ['create-token', 'etcdctl', 'Use "etcdctl" to put the size of the token, or `discovery.tokens`.'],
   ['args', 'flags', 'Use "flags".'],
   ['version', 'flags', 'Use "etcd-version". For a cluster, it is a key at the top level.'],
   ['version', 'etcd-version', 'Use "etcd-version".'],
@@ -58,7 +53,7 @@ const MISTAKEN_KEYS: readonly (readonly [name: string, beside: string, instead: 
 
 /** Describes an unknown key. The issue for a step lists no keys, because a step has too many. */
 export function createUnknownKeyIssue(unknown: UnknownKey): ScenarioIssue {
-  const { path, name, value, known } = unknown
+  const { path, name, known } = unknown
   const at = [...path, name]
   const [, , instead = describeMove(unknown)] =
     MISTAKEN_KEYS.find(([mistaken, beside]) => mistaken === name && known.includes(beside)) ?? []
@@ -66,9 +61,6 @@ export function createUnknownKeyIssue(unknown: UnknownKey): ScenarioIssue {
     return createIssue('SCENARIO_MISTAKEN_KEY', at, { name, instead }, 'key')
   }
   if (!isStepPath(path)) return createIssue('SCENARIO_UNKNOWN_KEY', at, { name, known }, 'key')
-  if (name === 'do') {
-    return createIssue('SCENARIO_NESTED_STEP', at, { flat: formatFlatStep(value) }, 'key')
-  }
   const options = known.filter((key) => !Object.hasOwn(STEP_TYPES, key))
   const suggestions = suggestNames(name, [...DOCUMENTED_STEP_TYPES, ...options])
   return createIssue('SCENARIO_UNKNOWN_STEP_KEY', at, { name, suggestions }, 'key')
@@ -82,17 +74,4 @@ function describeMove({ path, name, knownOutside, owners }: UnknownKey): string 
   const isSecondType = isStepPath(path.slice(0, -1)) && Object.hasOwn(STEP_TYPES, name)
   if (isSecondType || !knownOutside.includes(name)) return undefined
   return `Move it out of "${path.at(-1)}", and write it beside that key.`
-}
-
-/**
- * Formats the value of a `do` key (the notation of etcdsim 0.3) in the current notation, for the
- * error's hint.
- */
-function formatFlatStep(nested: unknown): string {
-  if (nested === 'heal') return 'heal: true'
-  const [entry] = typeof nested === 'object' && nested !== null ? Object.entries(nested) : []
-  if (entry === undefined) return 'stop: m1'
-  const [type, value] = entry
-  if (Array.isArray(value)) return `${type}: [...]`
-  return `${type}: ${typeof value === 'object' ? '{ ... }' : truncate(String(value), 60)}`
 }

@@ -35,7 +35,6 @@ function convertIssue(
         createUnknownKeyIssue({
           path,
           name,
-          value: valueAt(value, [...path, name]),
           known,
           knownOutside,
           owners: inner.flatMap(({ key, allowed }) => (allowed.includes(name) ? key : [])),
