@@ -104,3 +104,22 @@ longTest('walk checks the properties of a module, and repeats it in the command'
   expect(err).toMatch(/no-election was violated.*Reproduce: .*etcdsim run .* --module /s)
   expect(out).not.toContain('playground')
 })
+
+longTest('loads a TypeScript module with a namespace, an enum and an import', async () => {
+  writeTempFile('names.ts', "export enum Names { Quiet = 'quiet' }")
+  const module = writeTempFile(
+    'namespace.ts',
+    `import { Names } from './names.ts'
+    namespace Checks {
+      export const quiet = {
+        name: Names.Quiet, description: 'A test.', kinds: ['raft.became-leader'],
+        create: () => null, clone: () => null, onEvent: () => undefined,
+      }
+    }
+    export const properties = [Checks.quiet]`,
+  )
+
+  const { code, out } = await etcdsim('run', 'one-member', '--module', module)
+
+  expect([code, out]).toEqual([0, expect.stringContaining('Invariant quiet held')])
+})

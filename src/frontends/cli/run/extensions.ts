@@ -6,13 +6,14 @@ import { createRequire } from 'node:module'
 import { resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import type * as Lexer from 'es-module-lexer'
-import type * as Sucrase from 'sucrase'
 import { isStateProperty } from '../../../analysis/invariants/property.ts'
 import { startChecks } from '../../../analysis/invariants/registry.ts'
 import { SimError, throwIssue } from '../../../base/errors.ts'
 import { shellQuote } from '../../../base/text/shell-quote.ts'
 import { createWorldExtensions } from '../../../harness/engine/compile.ts'
 import { SIMULATION_OPTIONS } from '../../../harness/engine/simulation-options.ts'
+import { loadSucrase } from '../../../interop/apps/node/compiler-packages.ts'
+import { compileTypeScript } from '../../../interop/apps/node/typescript.ts'
 import type { Extensions } from '../../../search/attempt.ts'
 import { describeExtensionError } from '../../../search/tally.ts'
 import { type InjectedBug, wrapHooks } from '../../../world/bug-hooks.ts'
@@ -136,9 +137,9 @@ function requireModule(path: string): unknown {
   const require = createRequire(import.meta.url)
   for (const extension of ['.ts', '.mts', '.cts']) {
     require.extensions[extension] ??= (module, filePath) => {
-      const { transform }: typeof Sucrase = require('sucrase')
-      const source = readFileSync(filePath, 'utf8')
-      const { code } = transform(source, { filePath, transforms: ['typescript', 'imports'] })
+      const source = compileTypeScript(readFileSync(filePath, 'utf8'), filePath).code
+      const options = { filePath, disableESTransforms: true }
+      const { code } = loadSucrase().transform(source, { ...options, transforms: ['imports'] })
       Reflect.get(module, '_compile').call(module, code, filePath)
     }
   }
@@ -151,7 +152,9 @@ function blameModule<T>(path: string, problem: string, call: () => T): T {
   } catch (thrown) {
     const [issue] = thrown instanceof SimError ? thrown.issues : []
     if (issue?.code === 'BUG_INVALID') throwIssue({ ...issue, code: 'CLI_BAD_MODULE', file: path })
-    const [reason] = String(Object(thrown).message ?? thrown).split('\n')
+    if (issue?.code === 'TESTING_NEEDS_ESBUILD') throw thrown
+    const cause = issue?.code === 'TESTING_BAD_MODULE' ? issue : thrown
+    const [reason] = String(Object(cause).message ?? cause).split('\n')
     return throwBadModule(path, `${problem}: ${reason?.replace(/\.$/, '')}`)
   }
 }
