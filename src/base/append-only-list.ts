@@ -1,4 +1,4 @@
-import { isDeepEqual } from './deep-equal.ts'
+import { deepEqual } from 'fast-equals'
 import { createExtrapolator } from './extrapolate.ts'
 
 /** The backing array is reallocated only after more than this many items have been dropped. */
@@ -205,7 +205,7 @@ export class AppendOnlyList<T> {
     const extrapolators = createExtrapolators(rule)
     return this.slice(this.base, this.next).every((item, index) => {
       const offset = this.base + index - rule.from
-      return isDeepEqual(item, extrapolators[offset % count]?.(Math.floor(offset / count) + 1))
+      return deepEqual(item, extrapolators[offset % count]?.(Math.floor(offset / count) + 1))
     })
   }
 

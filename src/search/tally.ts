@@ -1,8 +1,8 @@
 // Adds up the runs of `fuzz`, `exec` and `check`, and decides whether they have tested anything.
 
+import { deepEqual } from 'fast-equals'
 import { formatProperty } from '../analysis/invariants/property.ts'
 import { AssertionError } from '../base/assert.ts'
-import { isDeepEqual } from '../base/deep-equal.ts'
 import { errorMessage, type Issue, SimError } from '../base/errors.ts'
 import { InterruptedError } from '../base/interruption.ts'
 import { formatCount } from '../base/text/format-count.ts'
@@ -90,7 +90,7 @@ export function watchBugs(bugs: Extensions['bugs'] = []) {
     if (acted.has(bug.name)) return bug
     return wrapHooks(bug, (faulty, correct) => (...args) => {
       const decision = faulty(...args)
-      if (!acted.has(bug.name) && !isDeepEqual(decision, correct(...args))) acted.add(bug.name)
+      if (!acted.has(bug.name) && !deepEqual(decision, correct(...args))) acted.add(bug.name)
       return decision
     })
   }

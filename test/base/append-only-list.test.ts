@@ -113,3 +113,14 @@ test('isExtensionOf is true after appends, and false after truncation or compact
     false,
   ])
 })
+
+test('does not extend a repetition over items with other fields', () => {
+  const list = new AppendOnlyList<object>(0)
+  for (const item of [{ b: 1 }, { b: 1 }]) list.push(item)
+  list.repeat([{ a: undefined }], 3)
+  list.push({ a: undefined })
+
+  list.repeat([{ a: undefined }], 3)
+
+  expect(list.slice(4, 9)).toStrictEqual(Array(5).fill({ a: undefined }))
+})

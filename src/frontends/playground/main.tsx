@@ -17,8 +17,8 @@
 // The lesson `two-worlds` has its own layout: `two-worlds.tsx`.
 
 import { effect } from '@preact/signals'
+import { deepEqual } from 'fast-equals'
 import { render } from 'preact'
-import { isDeepEqual } from '../../base/deep-equal.ts'
 import { SimError } from '../../base/errors.ts'
 import { Dock, visibleTabs } from './dock/dock.tsx'
 import { JournalText } from './dock/journal-text.tsx'
@@ -141,8 +141,7 @@ function open(hash: string): boolean {
   noteRelease(link, spec)
   const { seq = 0, offset = 0 } = link.position ?? {}
   const at = (loaded: PlaygroundRun): number => frameIndexOf(loaded.playback.frames, seq) + offset
-  const isShown =
-    loadingScenario.value === null && !isBusy.value && isDeepEqual(spec, runSpec.value)
+  const isShown = loadingScenario.value === null && !isBusy.value && deepEqual(spec, runSpec.value)
   if (isShown) {
     leaveViewpoint()
     departures.value = link.departures ?? []
@@ -172,7 +171,7 @@ async function restoreSelection(link: Link): Promise<void> {
 
 // Hide the run that is built into the page if the URL requests another one.
 const requested = parseStart(location.hash)?.spec
-if (requested && !isDeepEqual(requested, runSpec.value))
+if (requested && !deepEqual(requested, runSpec.value))
   loadingScenario.value = requested.scenarioName
 const app = document.getElementById('app')
 if (app !== null) render(<Page />, app)

@@ -3,7 +3,7 @@
 // That storage ends with the tab, so the page asks before it is left with text that has not been saved.
 
 import { signal } from '@preact/signals'
-import { isDeepEqual } from '../../base/deep-equal.ts'
+import { deepEqual } from 'fast-equals'
 import type { RunFiles } from './run-spec.ts'
 
 /** The keys that the browser has refused to store, as it does with a large trace. */
@@ -33,7 +33,7 @@ const filesById = new Map<string, RunFiles>()
 
 /** Returns the ID of the files. It is random, and so says nothing about their contents. */
 export function storeFiles(files: RunFiles): string {
-  for (const [id, known] of filesById) if (isDeepEqual(known, files)) return id
+  for (const [id, known] of filesById) if (deepEqual(known, files)) return id
   const id = crypto.getRandomValues(new Uint32Array(2)).join('')
   filesById.set(id, files)
   write(`files ${id}`, files)

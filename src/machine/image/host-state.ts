@@ -1,7 +1,7 @@
 // The containers and the empty directories of a machine. They are on init's disk, because a start
 // can fail on what an earlier boot has left.
 
-import { isDeepEqual } from '../../base/deep-equal.ts'
+import { deepEqual } from 'fast-equals'
 import type { Disk } from '../../sim/host/disk.ts'
 
 export interface Container {
@@ -30,7 +30,7 @@ export const readHostState = (disk: Disk): HostState =>
 export function updateHostState(disk: Disk, update: (state: HostState) => HostState): void {
   const before = readHostState(disk)
   const after = update(before)
-  if (isDeepEqual(before, after)) return
+  if (deepEqual(before, after)) return
   disk.replace(FILE, after)
   disk.flush()
 }

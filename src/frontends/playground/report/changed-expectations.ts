@@ -1,5 +1,6 @@
+import { deepEqual } from 'fast-equals'
 import { formatEventVerb } from '../../../analysis/render/format-event.ts'
-import { isRecord, isSameJson, valueAt } from '../../../base/json.ts'
+import { isRecord, valueAt } from '../../../base/json.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { EventMismatch } from '../../../harness/engine/assertions/actual.ts'
@@ -52,7 +53,7 @@ function describeFailure(
   aliases: Aliases,
 ): string {
   const isSource = ({ expectation, holds }: ExpectationResult) =>
-    !holds && expectation.text === name && isSameJson(expectation.location, location)
+    !holds && expectation.text === name && deepEqual(expectation.location, location)
   const { eventMismatch, expectedFields } = (kind === 'expectation' && results.find(isSource)) || {}
   if (eventMismatch !== undefined) return describeEventMismatch(eventMismatch, aliases)
   const journal = valueAt(expectedFields, ['journal'])
