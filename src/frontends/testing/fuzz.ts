@@ -44,9 +44,11 @@ import { shrink } from '../../search/shrink/shrink.ts'
 import { describeNeededClients } from '../../search/strategies/generated-clients.ts'
 import { listOwnBugs, MIN_RUNS_TO_GIVE_UP, rethrowWithSeed, watchBugs } from '../../search/tally.ts'
 import { requireAwaited } from './awaited.ts'
-import { createScenarioError, RunFailedError, saveScenarioReplay, writeOutput } from './failure.ts'
+import { RunFailedError } from './failure.ts'
 import { blameArbitrary, type Drawn, draw, isArbitrary } from './fault-arbitrary.ts'
 import { identifyTest, type TestIdentity } from './replay.ts'
+import { writeOutput } from './save-failure.ts'
+import { createScenarioError, saveScenarioReplay } from './scenario-failure.ts'
 import {
   readLimits,
   requireLiveFaults,

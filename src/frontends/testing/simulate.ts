@@ -60,7 +60,7 @@ import { listAppHosts } from '../../world/config.ts'
 import { describeThrower, examineApps, listLoadFailures } from './app-evidence.ts'
 import { requireAwaited } from './awaited.ts'
 import { isSafetyFailure, markClaim } from './claims.ts'
-import { createFailure, type Failure, InvariantViolationError, VerdictError } from './failure.ts'
+import { type Failure, InvariantViolationError, VerdictError } from './failure.ts'
 import { violatedInvariants } from './fault-arbitrary.ts'
 import {
   findReplay,
@@ -69,6 +69,7 @@ import {
   requireSameRelease,
   type TestIdentity,
 } from './replay.ts'
+import { createFailure } from './test-failure.ts'
 import { requireChecked } from './unchecked-properties.ts'
 import {
   DEFAULT_TIMEOUT_US,

@@ -4,7 +4,7 @@
  *
  * `simulate` boots a cluster and passes a `World` to the test, which runs ordinary Node code on the
  * simulated hosts, by means of interop/apps/. check.ts repeats a test with the faults that it gets
- * from the search. When a test fails, failure.ts reports the timeline and saves the run for replay.
+ * from the search. When a test fails, test-failure.ts reports the timeline and saves the run.
  * fuzz.ts searches scenarios without a test body, whether given or generated.
  *
  * @module etcdsim/testing
