@@ -1,6 +1,6 @@
 // Checks a simulated run against real etcd.
 //
-// plan.ts simulates the scenario and lists what happened to the machines. replay.ts repeats that with
+// planner.ts simulates the scenario and lists what happened to the machines. replay.ts repeats that with
 // real processes in a sandbox (sandbox.ts), and compare.ts pairs the outcomes that clients and
 // operators can observe. departures.ts and other-seeds.ts explain differences. This file repeats
 // real runs and draws the conclusion.
@@ -14,7 +14,8 @@ import { differs, type Row } from './compare.ts'
 import { isListedRace, isUnlisted } from './departures.ts'
 import type { Installation } from './installations.ts'
 import { explainRun } from './other-seeds.ts'
-import { type CannotRun, createPlan, type Plan, type PlanOptions } from './plan.ts'
+import type { CannotRun, Plan, PlanOptions } from './plan.ts'
+import { createPlan } from './planner.ts'
 import { type RealRun, replay } from './replay.ts'
 import { findTool, requireSandbox } from './sandbox.ts'
 

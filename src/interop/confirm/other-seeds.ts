@@ -9,7 +9,8 @@ import { type SimTime, seconds } from '../../base/time.ts'
 import { MAX_RACING_ENDPOINTS } from '../../etcd/etcdctl/process-io.ts'
 import { compare, describeDrift, differs, type Row } from './compare.ts'
 import { isUnlisted, nameDepartures } from './departures.ts'
-import { createPlan, type Plan } from './plan.ts'
+import type { Plan } from './plan.ts'
+import { createPlan } from './planner.ts'
 import type { RealRun } from './replay.ts'
 
 /** Each round tries up to three variants for a difference. */

@@ -1,12 +1,14 @@
 // The requests with which `confirm` reads the state of the members: at the end of a run, and at the
 // deadlines of the scenario's `store`, `members` and `healthy` assertions.
 
-import { type RequestOutcome, updateOutcomes } from '../../analysis/requests/outcome.ts'
+import { hasFailed, type RequestOutcome, updateOutcomes } from '../../analysis/requests/outcome.ts'
 import { seconds } from '../../base/time.ts'
 import { curlRequest } from '../../etcd/client/v2-requests.ts'
 import type { Simulation } from '../../harness/engine/simulation.ts'
-import type { Assertion } from '../../harness/scenario/scenario.ts'
+import type { Assertion, Expectation } from '../../harness/scenario/scenario.ts'
+import { deadlineOf } from '../../harness/scenario/timing.ts'
 import type { Action } from '../../world/actions/action.ts'
+import { formatTime } from './plan.ts'
 
 const TIMEOUT_US = seconds(2)
 /** Every probe has ended after this time. */
@@ -76,4 +78,30 @@ export function simulateProbes(
   const isDone = () => probes.every(({ id }) => outcomes.get(id)?.endedAt != null)
   fork.runUntil(isDone, { by: fork.now + PROBE_LIMIT_US })
   return new Map([...outcomes].filter(([id]) => unique.has(id)))
+}
+
+/** The assertions about responses and exits, all of which are compared. */
+const OUTCOME_ASSERTIONS: readonly string[] = ['response', 'command', 'exit']
+
+/** Names the parts of an expectation that the probes at its deadline do not show. */
+export function listUnprobed(
+  { assertions, timing }: Expectation,
+  targets: readonly ProbeTarget[],
+  outcomes: ReadonlyMap<string, RequestOutcome>,
+): readonly string[] {
+  const at = formatTime(deadlineOf(timing))
+  return assertions.flatMap((assertion) => {
+    const { kind } = assertion
+    if (OUTCOME_ASSERTIONS.includes(kind)) return []
+    const successes = listAssertionProbes(assertion, targets)
+      .flatMap(({ id }) => outcomes.get(id) ?? [])
+      .map((outcome) => !hasFailed(outcome))
+    // A probe that fails rules out health, but says nothing about keys or members.
+    const isShown =
+      assertion.kind === 'healthy'
+        ? successes.length > 0 && !(assertion.expected && successes.includes(false))
+        : successes.includes(true)
+    if (!isShown) return `${kind} at ${at}`
+    return timing.kind === 'at' ? [] : `${kind} before ${at}`
+  })
 }

@@ -4,7 +4,8 @@ import { describe, expect, test } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
 import type { EtcdVersion } from '../../../src/base/version.ts'
 import { type ScenarioInput, scenario } from '../../../src/index.ts'
-import { createPlan, type Plan } from '../../../src/interop/confirm/plan.ts'
+import type { Plan } from '../../../src/interop/confirm/plan.ts'
+import { createPlan } from '../../../src/interop/confirm/planner.ts'
 
 const ALL = ['3.4', '3.5', '3.6', '3.7'] as const
 

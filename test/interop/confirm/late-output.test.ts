@@ -8,7 +8,8 @@ import { compare, describeDrift, differs } from '../../../src/interop/confirm/co
 import { conclude } from '../../../src/interop/confirm/confirm.ts'
 import type { Intervention } from '../../../src/interop/confirm/drift.ts'
 import { explainRun } from '../../../src/interop/confirm/other-seeds.ts'
-import { createPlan, type Plan } from '../../../src/interop/confirm/plan.ts'
+import type { Plan } from '../../../src/interop/confirm/plan.ts'
+import { createPlan } from '../../../src/interop/confirm/planner.ts'
 import type { RealRun } from '../../../src/interop/confirm/replay.ts'
 import { longTest } from '../../support/long-suite.ts'
 

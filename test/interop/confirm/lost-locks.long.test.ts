@@ -8,7 +8,8 @@ import { type ScenarioInput, scenario } from '../../../src/index.ts'
 import { compare, describeDrift, differs, type Row } from '../../../src/interop/confirm/compare.ts'
 import { conclude } from '../../../src/interop/confirm/confirm.ts'
 import type { Intervention } from '../../../src/interop/confirm/drift.ts'
-import { createPlan, type Plan } from '../../../src/interop/confirm/plan.ts'
+import type { Plan } from '../../../src/interop/confirm/plan.ts'
+import { createPlan } from '../../../src/interop/confirm/planner.ts'
 import type { RealRun } from '../../../src/interop/confirm/replay.ts'
 
 function planSteps(steps: readonly object[]): Plan {
