@@ -42,7 +42,7 @@ export const etcdsim = (...args: readonly string[]): Promise<Outcome> => runCli(
 const foldersByTestFile = new Map<string | undefined, string>()
 
 /** Each test file has its own folder, because the files that a worker runs share this module. */
-function getTempFolder(): string {
+export function getTempFolder(): string {
   const { testPath } = expect.getState()
   const folder = foldersByTestFile.get(testPath) ?? mkdtempSync(join(tmpdir(), 'etcdsim-cli-'))
   foldersByTestFile.set(testPath, folder)
