@@ -10,6 +10,7 @@ import {
 import {
   type BuiltInInvariant,
   type Inapplicability,
+  markReported,
   normalizeCauses,
   type Violation,
 } from './invariant.ts'
@@ -141,8 +142,7 @@ export function createAgreementInvariant({
     const observed = getObservedValues(state, clusterId)
     if (observed.indexes[index & (WINDOW - 1)] === index) state.checked += 1
     if (!recordAndCompare(observed, { index, value, machine, seq })) return undefined
-    if (state.reported.has(`${clusterId} ${machine}`)) return undefined
-    state.reported.add(`${clusterId} ${machine}`)
+    if (!markReported(state.reported, `${clusterId} ${machine}`)) return undefined
     const slot = index & (WINDOW - 1)
     const first = observed.machines[slot]
     const pair = first === machine ? `Two runs of etcd on ${machine}` : `${first} and ${machine}`

@@ -8,7 +8,12 @@ import {
   EPOCH_KINDS,
   trackEpochs,
 } from './bootstrap-epochs.ts'
-import { type BuiltInInvariant, normalizeCauses, type Violation } from './invariant.ts'
+import {
+  type BuiltInInvariant,
+  markReported,
+  normalizeCauses,
+  type Violation,
+} from './invariant.ts'
 import {
   cloneLeadersByTerm,
   findLeaderEvents,
@@ -212,7 +217,7 @@ function checkCommit(
     return undefined
   }
   if (!differs(window, index, digest, member.chain)) return undefined
-  if (!markReported(state, `${clusterId} ${key}`)) return undefined
+  if (!markReported(state.reported, `${clusterId} ${key}`)) return undefined
   const before = termAt(window, index)
   const leaders = [before, term].flatMap((entryTerm) =>
     findLeaderEvents(state.leaderships, rawClusterId, entryTerm),
@@ -246,7 +251,7 @@ function checkTruncation(
   const { last } = member
   member.last = from - 1
   member.chain = Number.NaN
-  if (!markReported(state, `cut ${key}`)) return undefined
+  if (!markReported(state.reported, `cut ${key}`)) return undefined
   return {
     invariant: 'committed-entries-durable',
     message: `${machineOfKey(key)} truncated its log from index ${from}, although its commit index is ${last}.`,
@@ -255,10 +260,4 @@ function checkTruncation(
     seq: recorded.seq,
     causes: normalizeCauses(recorded.cause, recorded.seq),
   }
-}
-
-function markReported(state: State, key: string): boolean {
-  if (state.reported.has(key)) return false
-  state.reported.add(key)
-  return true
 }

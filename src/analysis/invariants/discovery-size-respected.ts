@@ -3,6 +3,7 @@ import {
   type BuiltInInvariant,
   type CheckerEvent,
   createViolation,
+  markReported,
   normalizeCauses,
   type Violation,
 } from './invariant.ts'
@@ -95,8 +96,8 @@ function onEvent(state: State, recorded: CheckerEvent): Violation | undefined {
   const problem =
     findProblem(first, { machine, id, members, other }) ??
     compareWithRegistry(state.registries.get(token), machine, id, members)
-  if (problem === undefined || state.reported.has(`${token} ${machine}`)) return undefined
-  state.reported.add(`${token} ${machine}`)
+  if (problem === undefined || !markReported(state.reported, `${token} ${machine}`))
+    return undefined
   return {
     invariant: 'discovery-size-respected',
     message: `${problem} (token ${token}).`,
@@ -114,9 +115,8 @@ function checkRejection(state: State, recorded: CheckerEvent): Violation | undef
   const { token, memberId } = event
   const { size = 0, ids = [] } = state.registries.get(token) ?? {}
   const earlier = ids.includes(memberId) ? ids.indexOf(memberId) : ids.length
-  if (ids.length === 0 || earlier >= size || state.reported.has(`${token} ${machine}`))
+  if (ids.length === 0 || earlier >= size || !markReported(state.reported, `${token} ${machine}`))
     return undefined
-  state.reported.add(`${token} ${machine}`)
   state.checked += 1
   return createViolation(recorded, {
     invariant: 'discovery-size-respected',

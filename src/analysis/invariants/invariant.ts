@@ -85,9 +85,8 @@ export interface Violation {
  * @experimental
  * @example
  * ```ts
- * import { type Invariant, type TraceRecord, runScenario } from 'etcdsim'
- * import { loadScenario } from 'etcdsim/node'
- *
+ * import { type Invariant, type TraceRecord } from 'etcdsim'
+ *  *
  * const singleElection: Invariant<{ seen: number }, TraceRecord> = {
  *   name: 'single-election',
  *   kinds: ['raft.became-leader'],
@@ -285,4 +284,11 @@ export function createViolation(
 export function normalizeCauses(...seqs: readonly number[]): readonly number[] {
   const sorted = [...seqs].sort((a, b) => a - b)
   return sorted.filter((seq, position) => seq > 0 && seq !== sorted[position - 1])
+}
+
+/** Adds a key to those of the reported violations. Returns false if it has been reported before. */
+export function markReported(reported: Set<string>, key: string): boolean {
+  if (reported.has(key)) return false
+  reported.add(key)
+  return true
 }

@@ -11,6 +11,7 @@ import {
 import {
   type BuiltInInvariant,
   type CheckerEvent,
+  markReported,
   normalizeCauses,
   type Violation,
 } from './invariant.ts'
@@ -181,7 +182,10 @@ function compareAll(
     if (index > other.window.last || index === 0) continue
     state.checked += 1
     const difference = differenceAt(log.window, other.window, index)
-    if (difference === undefined || !markReported(state, log.clusterId, member, other.member))
+    if (
+      difference === undefined ||
+      !markReported(state.reported, `${log.clusterId} ${[member, other.member].sort()}`)
+    )
       continue
     const term = termAt(log.window, index)
     const leaders = findLeaderEvents(state.leaderships, log.clusterId, term)
@@ -212,11 +216,4 @@ function differenceAt(log: LogWindow, other: LogWindow, index: number): string |
   const otherChain = prefixHashAt(other, index)
   if (Number.isNaN(chain) || Number.isNaN(otherChain) || chain === otherChain) return undefined
   return 'the preceding entries differ'
-}
-
-function markReported(state: State, clusterId: string, a: string, b: string): boolean {
-  const pair = a < b ? `${clusterId} ${a} ${b}` : `${clusterId} ${b} ${a}`
-  if (state.reported.has(pair)) return false
-  state.reported.add(pair)
-  return true
 }

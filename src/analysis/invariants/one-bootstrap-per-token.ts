@@ -2,6 +2,7 @@ import type { TraceRecord } from '../../world/trace-record.ts'
 import {
   type BuiltInInvariant,
   createViolation,
+  markReported,
   normalizeCauses,
   type Violation,
 } from './invariant.ts'
@@ -91,8 +92,7 @@ function onEvent(state: State, recorded: TraceRecord): Violation | undefined {
     clusterId === null
       ? first.machine === machine && first.name === name
       : first.clusterId === clusterId
-  if (isFirst || state.reported.has(`${token} ${machine}`)) return undefined
-  state.reported.add(`${token} ${machine}`)
+  if (isFirst || !markReported(state.reported, `${token} ${machine}`)) return undefined
   return {
     invariant: 'one-bootstrap-per-token',
     message: `${machine} bootstrapped a cluster with token ${token}, which ${first.machine} had already used to bootstrap.`,

@@ -1,5 +1,10 @@
 import type { TraceRecord } from '../../world/trace-record.ts'
-import { type BuiltInInvariant, normalizeCauses, type Violation } from './invariant.ts'
+import {
+  type BuiltInInvariant,
+  markReported,
+  normalizeCauses,
+  type Violation,
+} from './invariant.ts'
 import {
   cloneDiscoveryHistories,
   DISCOVERY_HISTORY_KINDS,
@@ -152,7 +157,7 @@ function addRunningMember(
   cluster.alive.add(member)
   for (const [otherName, other] of state.clusters) {
     const isSplitBrain = otherName !== name && other.token === cluster.token && other.alive.size > 0
-    if (isSplitBrain && markReported(state, name, otherName)) {
+    if (isSplitBrain && markReported(state.reported, [name, otherName].sort().join(' '))) {
       return createSplitBrainViolation(state, [other, cluster], recorded)
     }
   }
@@ -206,11 +211,4 @@ function recordAction(state: State, kind: string, seq: number): void {
   if (kind === 'request') return
   if (state.recentActions.length === MAX_RECENT_ACTIONS) state.recentActions.shift()
   state.recentActions.push(seq)
-}
-
-function markReported(state: State, a: string, b: string): boolean {
-  const pair = a < b ? `${a} ${b}` : `${b} ${a}`
-  if (state.reported.has(pair)) return false
-  state.reported.add(pair)
-  return true
 }

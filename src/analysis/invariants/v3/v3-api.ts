@@ -29,6 +29,7 @@ import {
   createViolation,
   type InvariantGroup,
   type InvariantInfo,
+  markReported,
   type Violation,
 } from '../invariant.ts'
 import { RAFT_RULES } from '../raft-rules.ts'
@@ -357,8 +358,7 @@ function onApiEvent(
     // An event yields at most one violation: the first, except that an unexplained violation
     // replaces one that a known bug explains.
     const isTaken = violation !== undefined && (!violation.knownBug || knownBug !== undefined)
-    if (isTaken || state.reported.has(reportKey)) return
-    state.reported.add(reportKey)
+    if (isTaken || !markReported(state.reported, reportKey)) return
     violation = createViolation(record, {
       invariant,
       message: `On ${machine}, ${problem}.`,
