@@ -17,7 +17,7 @@ export type ScalarResult =
 const CHECKED_TAGS = new Set(['!!bool', '!!int', '!!float', '!!null', '!!timestamp'])
 
 /** Abbreviates a core tag, as in `!!int`. Custom tags are returned unchanged. */
-export function shortYamlTag(tag: string): string {
+function shortYamlTag(tag: string): string {
   return tag.startsWith(CORE_TAG_PREFIX) ? `!!${tag.slice(CORE_TAG_PREFIX.length)}` : tag
 }
 

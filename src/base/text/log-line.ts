@@ -1,4 +1,4 @@
-import { isJsonObject } from '../json.ts'
+import { parseJsonObject } from '../json.ts'
 
 /**
  * Returns a JSON log record of etcd 3.5 or later as `message (error)`, or undefined if the line is
@@ -6,14 +6,10 @@ import { isJsonObject } from '../json.ts'
  */
 export function summarizeJsonLogLine(text: string): string | undefined {
   if (!text.startsWith('{"level":')) return undefined
-  try {
-    const record: unknown = JSON.parse(text)
-    if (!isJsonObject(record)) return undefined
-    return record.error === undefined ? String(record.msg) : `${record.msg} (${record.error})`
-  } catch {
-    // The line is not valid JSON, which can happen because a custom program may print anything.
-    return undefined
-  }
+  // A custom program may print anything.
+  const record = parseJsonObject(text)
+  if (record === undefined) return undefined
+  return record.error === undefined ? String(record.msg) : `${record.msg} (${record.error})`
 }
 
 /** The time, level and package at the start of a log line of etcd 0.4 or 3.4. */

@@ -215,7 +215,7 @@ function findOpeningQuote(source: SourceText, location: SourceLocation): SourceL
   return location
 }
 
-function needsQuotes(source: SourceText, location: SourceLocation): Issue {
+export function needsQuotes(source: SourceText, location: SourceLocation): Issue {
   const rest = restOfLine(source, location)
   return issueAt(source, location, {
     code: 'YAML_SYNTAX',

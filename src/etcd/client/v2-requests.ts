@@ -86,7 +86,7 @@ export interface CurlFields extends CallLimits {
 }
 
 const FORM: Headers = [['Content-Type', 'application/x-www-form-urlencoded']]
-const DEFAULT_TIMEOUT_US = seconds(5)
+export const DEFAULT_TIMEOUT_US = seconds(5)
 export const WATCH_TIMEOUT_US = seconds(60)
 export const DEFAULT_REDIRECTS = 10
 

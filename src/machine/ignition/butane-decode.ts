@@ -12,8 +12,8 @@ import {
   decodeYamlBool,
   type ResolvedScalar,
   resolveScalarV3,
-  shortYamlTag,
 } from '../../base/go/yaml-v3-scalar.ts'
+import { isMergeKey } from '../../base/go/yaml-value.ts'
 import { toByteArray } from '../../base/text/bytes.ts'
 import { decodeUtf8Lossless } from '../../base/text/utf8.ts'
 import type { TypedStruct, TypedValue } from '../cloudinit/decode.ts'
@@ -241,7 +241,7 @@ function fillStruct(
 ): void {
   let merged: GoYamlNode | undefined
   for (const { key, value } of entries) {
-    if (isMerge(key)) {
+    if (isMergeKey(key)) {
       merged = value
       continue
     }
@@ -258,11 +258,6 @@ function fillStruct(
 function keyName(decoder: Decoder, key: GoYamlNode): string | undefined {
   const typed = decode(decoder, key, { kind: 'text', name: 'string' })
   return typed?.kind === 'string' ? typed.value : undefined
-}
-
-function isMerge(key: GoYamlNode): boolean {
-  if (key.kind !== 'scalar' || key.text !== '<<') return false
-  return key.tag === '' ? key.isPlain : shortYamlTag(key.tag) === '!!merge' || key.tag === '!'
 }
 
 function merge(decoder: Decoder, node: GoYamlNode, builder: StructBuilder): void {

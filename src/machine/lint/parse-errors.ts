@@ -15,7 +15,7 @@ import {
   type SourceText,
 } from '../../base/text/source.ts'
 import { MAX_TEXT_LENGTH } from '../../base/text/text-length.ts'
-import { findIndentingTab, validateText } from '../../base/text/yaml-errors.ts'
+import { findIndentingTab, needsQuotes, validateText } from '../../base/text/yaml-errors.ts'
 import {
   createIndentationIssue,
   indentOf,
@@ -105,7 +105,7 @@ export function explainYamlError(
     case 'unclosed-map':
       return openBracket(source, failure, location)
     case 'unexpected-character':
-      return needsQuotes(source, location)
+      return { ...needsQuotes(source, location), code: 'CLOUD_CONFIG_CHARACTER' }
     case 'colon-in-flow':
       return colonInBrackets(source, location)
     default:
@@ -206,7 +206,7 @@ function quotedValue(text: string): string {
   return `"${value.slice(0, 50).replaceAll('"', '\\"')}"`
 }
 
-function lineAbove(source: SourceText, line: number): number {
+export function lineAbove(source: SourceText, line: number): number {
   for (let above = line - 1; above >= 1; above -= 1) {
     if (!/^\s*(#.*)?$/.test(lineText(source, above))) return above
   }
@@ -320,15 +320,6 @@ function colonInBrackets(source: SourceText, { line, column }: SourceLocation): 
       hint: `Quote the value: "${word}".`,
     },
   )
-}
-
-function needsQuotes(source: SourceText, location: SourceLocation): Issue {
-  const rest = lineText(source, location.line).slice(location.column - 1)
-  return issueAt(source, location, {
-    code: 'CLOUD_CONFIG_CHARACTER',
-    message: `An unquoted value cannot start with ${quoteShort(rest.charAt(0))}.`,
-    hint: `Quote the value: '${rest.trim().slice(0, 40).replaceAll("'", "''")}'.`,
-  })
 }
 
 /**

@@ -4,6 +4,7 @@ import type { Datasource } from '../cloudinit/datasource.ts'
 import { cloudConfigIssueAt } from './issues.ts'
 import { lintWarning, TYPOGRAPHIC_CHARACTERS } from './messages.ts'
 import type { LintContext } from './node.ts'
+import { lineAbove } from './parse-errors.ts'
 
 const TYPOGRAPHIC = new RegExp(`[${[...TYPOGRAPHIC_CHARACTERS.keys()].join('')}]`)
 
@@ -15,7 +16,7 @@ export function lintLines(lint: LintContext, datasource: Datasource | undefined)
     const typographic = TYPOGRAPHIC.exec(text)
     if (typographic !== null) lint.issues.push(typographyIssue(lint, line, typographic))
     lint.issues.push(...lintVariables(lint, line, text, datasource))
-    if (!hasSecondDocument && /^---(\s|$)/.test(text) && hasContentBefore(lint, line)) {
+    if (!hasSecondDocument && /^---(\s|$)/.test(text) && lineAbove(lint.source, line) < line) {
       hasSecondDocument = true
       lint.issues.push(secondDocument(lint, line))
     }
@@ -64,13 +65,6 @@ function* lintVariables(
       lintWarning('EMPTY_ADDRESS', { datasource: datasource.type, variable }),
     )
   }
-}
-
-function hasContentBefore(lint: LintContext, line: number): boolean {
-  for (let above = line - 1; above >= 1; above -= 1) {
-    if (!/^\s*(#.*)?$/.test(lineText(lint.source, above))) return true
-  }
-  return false
 }
 
 function secondDocument(lint: LintContext, line: number): Issue {

@@ -1,3 +1,4 @@
+import { partitionPoint } from '../../../base/sorted.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { SceneHistory } from '../../../world/scene-observer.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
@@ -126,13 +127,13 @@ function canMergeFrames(last: Frame, next: Frame): boolean {
 
 /** Returns the index of the first frame that shows the event with sequence number `seq`. */
 export function frameIndexOf(frames: readonly Frame[], seq: number): number {
-  let [low, high] = [0, frames.length - 1]
-  while (low < high) {
-    const middle = (low + high) >> 1
-    if ((frames[middle]?.seq ?? 0) < seq) low = middle + 1
-    else high = middle
-  }
-  return low
+  return Math.max(
+    0,
+    Math.min(
+      partitionPoint(frames, (frame) => frame.seq < seq),
+      frames.length - 1,
+    ),
+  )
 }
 
 /** A point in a run. `seq` is the sequence number of its event, or null if it has only a time. */

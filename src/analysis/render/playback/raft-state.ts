@@ -1,4 +1,5 @@
 import { majorityOf } from '../../../base/majority.ts'
+import { partitionPoint } from '../../../base/sorted.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { ObservedMember, ObservedMessage, RaftHistory } from '../../../world/raft-history.ts'
 import type { Frame } from './frames.ts'
@@ -25,14 +26,7 @@ export function memberAt(
   frame: FrameTime,
 ): ObservedMember | undefined {
   const states = frame.t > until ? [] : (members[machine] ?? [])
-  let [low, high] = [0, states.length]
-  while (low < high) {
-    const middle = (low + high) >> 1
-    const state = states[middle]
-    if (state !== undefined && hasReached(frame, state)) low = middle + 1
-    else high = middle
-  }
-  return states[low - 1]
+  return states[partitionPoint(states, (state) => hasReached(frame, state)) - 1]
 }
 
 /** Returns the members of a frame, by machine. */

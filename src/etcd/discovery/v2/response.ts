@@ -1,7 +1,7 @@
 // Decodes responses of the v2 API as etcd's client library does. As in Go, a missing or null field
 // has its zero value, and a field of the wrong type makes the whole body invalid.
 
-import { isJsonObject, type JsonObject } from '../../../base/json.ts'
+import { isJsonObject, isRecord, type JsonObject, tryParseJson } from '../../../base/json.ts'
 import { getHeader, type ResponseHead } from '../../../sim/network/http.ts'
 
 /** A v2 store node in a response from the discovery service. */
@@ -86,13 +86,9 @@ function parseError(body: string): RegistryResponse {
 
 /** Parses a JSON object, treating `null` as `{}`. Returns undefined for anything else. */
 function parseStruct(text: string): JsonObject | undefined {
-  try {
-    const value: unknown = JSON.parse(text)
-    if (value === null) return {}
-    return isJsonObject(value) && !Array.isArray(value) ? value : undefined
-  } catch {
-    return undefined
-  }
+  const value = tryParseJson(text)
+  if (value === null) return {}
+  return isRecord(value) ? value : undefined
 }
 
 /** Returns null if the node is absent, and undefined if it is malformed. */

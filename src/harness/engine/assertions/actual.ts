@@ -10,6 +10,7 @@ import { formatDuration } from '../../../base/text/duration.ts'
 import { summarizeJsonLogLine } from '../../../base/text/log-line.ts'
 import { truncate, truncateError } from '../../../base/text/truncate.ts'
 import type { SimTime } from '../../../base/time.ts'
+import { DEFAULT_TIMEOUT_US } from '../../../etcd/client/v2-requests.ts'
 import { formatPattern } from '../../../world/pattern.ts'
 import type { CommandAssertion, ResponseAssertion } from '../../scenario/scenario.ts'
 import { formatFields } from '../../scenario/serialize/assertions.ts'
@@ -212,9 +213,6 @@ function formatExcerpt(text: string, isError = false): string {
   if (line.includes('\0')) return ': binary data'
   return `: ${isError ? truncateError(line, MAX_ERROR_LENGTH) : truncate(line, MAX_OUTPUT_LENGTH)}`
 }
-
-/** The client's default timeout; see `client/v2-requests.ts`. */
-const DEFAULT_TIMEOUT_US = 5_000_000
 
 /** Describes the timeout that failed the request at `at`. Empty if it failed earlier. */
 function describeTimeout({ action, sentAt }: RequestOutcome, at: SimTime): string {
