@@ -69,7 +69,7 @@ function withOverrides(
   return { ...table, fields: new Map(fields) }
 }
 
-const ETCD2_ONLY = { deprecated: 'etcd2 options no longer work for etcd' } as const
+export const ETCD2_ONLY = { deprecated: 'etcd2 options no longer work for etcd' } as const
 
 const ETCD2_ONLY_NAMES = [
   'advertise_client_urls',

@@ -5,6 +5,7 @@ import { findClosestName } from '../../base/text/suggest.ts'
 import {
   CLOUD_CONFIG_SCHEMA,
   type CloudConfigSchema,
+  ETCD2_ONLY,
   type LeafSchema,
   type ListSchema,
   type StructSchema,
@@ -59,7 +60,7 @@ function lintStruct(lint: LintContext, node: GoYamlNode, schema: StructSchema, p
     else {
       const inner = path === '' ? entry.name : `${path}.${entry.name}`
       if (seen.has(entry.name)) reportDuplicateKey(lint, entry, field)
-      if (field.deprecated?.startsWith('etcd2 options') === true) reportEtcd2Option(lint, entry)
+      if (field.deprecated === ETCD2_ONLY.deprecated) reportEtcd2Option(lint, entry)
       lintValue(lint, entry, field, inner)
     }
     seen.set(entry.name, entry)
