@@ -1,4 +1,4 @@
-import { decodeBase64 } from '../../base/go/decode-content.ts'
+import { decodeBase64 } from '../../base/go/base64.ts'
 import { goQuote } from '../../base/go/quote.ts'
 import type {
   GoYamlDocument,
@@ -12,8 +12,9 @@ import {
   decodeYamlBool,
   type ResolvedScalar,
   resolveScalarV3,
-  shortYamlTag,
 } from '../../base/go/yaml-v3-scalar.ts'
+import { isMergeKey } from '../../base/go/yaml-value.ts'
+import { toByteArray } from '../../base/text/bytes.ts'
 import { decodeUtf8Lossless } from '../../base/text/utf8.ts'
 import type { TypedStruct, TypedValue } from '../cloudinit/decode.ts'
 import { keyText } from './butane-report.ts'
@@ -240,7 +241,7 @@ function fillStruct(
 ): void {
   let merged: GoYamlNode | undefined
   for (const { key, value } of entries) {
-    if (isMerge(key)) {
+    if (isMergeKey(key)) {
       merged = value
       continue
     }
@@ -257,11 +258,6 @@ function fillStruct(
 function keyName(decoder: Decoder, key: GoYamlNode): string | undefined {
   const typed = decode(decoder, key, { kind: 'text', name: 'string' })
   return typed?.kind === 'string' ? typed.value : undefined
-}
-
-function isMerge(key: GoYamlNode): boolean {
-  if (key.kind !== 'scalar' || key.text !== '<<') return false
-  return key.tag === '' ? key.isPlain : shortYamlTag(key.tag) === '!!merge' || key.tag === '!'
 }
 
 function merge(decoder: Decoder, node: GoYamlNode, builder: StructBuilder): void {
@@ -309,5 +305,5 @@ function decodeBinary(text: string): string {
   if (decoded.kind === 'failed') {
     throw new FatalDecodeError('yaml: !!binary value contains invalid base64 data')
   }
-  return decodeUtf8Lossless(Uint8Array.from(decoded.content, (byte) => byte.charCodeAt(0)))
+  return decodeUtf8Lossless(toByteArray(decoded.content))
 }
