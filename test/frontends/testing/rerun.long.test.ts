@@ -18,5 +18,6 @@ test.skipIf(process.platform === 'win32')(
       expect(again.map((one) => one.title)).toEqual([title])
     }
   },
-  180_000,
+  // It starts Vitest four times, and `.ci/run` gives it only idle CPU time on other Node versions.
+  900_000,
 )
