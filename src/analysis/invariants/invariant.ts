@@ -85,8 +85,9 @@ export interface Violation {
  * @experimental
  * @example
  * ```ts
- * import { type Invariant, type TraceRecord } from 'etcdsim'
- *  *
+ * import { type Invariant, type TraceRecord, runScenario } from 'etcdsim'
+ * import { loadScenario } from 'etcdsim/node'
+ *
  * const singleElection: Invariant<{ seen: number }, TraceRecord> = {
  *   name: 'single-election',
  *   kinds: ['raft.became-leader'],

@@ -29,7 +29,7 @@ import type { World } from './world.ts'
  * @throws {RunFailedError} With the failure, the shrunk scenario and a command that reruns the test on it.
  * @example
  * ```ts
- * import { check } from 'etcdsim/testing'
+ * import { check, eventually } from 'etcdsim/testing'
  *
  * await check(3, { seed: 1, runs: 5, properties: [eventually('it heals', ({ healthy }) => healthy)] })
  * ```
