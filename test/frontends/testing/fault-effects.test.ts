@@ -43,3 +43,18 @@ test.each<Step>(
   await run(fault, 'a')
   await expect(run(fault, 'b')).rejects.toThrow(/had no effect, because/)
 })
+
+test('a step without a target fails a test only if its error is not caught', async () => {
+  const killStopped = (uncaught: readonly Step[]) =>
+    simulate(3, { seed: 1, echo: false }, async (world) => {
+      await world.apply({ stop: 'm1' })
+      await world.advance('10s')
+      await expect(world.apply({ kill: 'm1' })).rejects.toThrow('had no effect')
+      for (const step of uncaught) await world.apply(step)
+      await world.advance('10s')
+      await world.apply({ heal: true })
+    })
+
+  await killStopped([])
+  await expect(killStopped([{ at: '20s', kill: 'm1' }])).rejects.toThrow('had no effect')
+})

@@ -1,3 +1,4 @@
+import { deepEqual } from 'fast-equals'
 import { hasSucceeded } from '../../../analysis/requests/outcome.ts'
 import { readCommand } from '../../../etcd/etcdctl/command-line.ts'
 import { isHarmful } from '../../../world/actions/action-properties.ts'
@@ -81,9 +82,11 @@ export function examineFaults(input: {
         return { kind: 'idle-fault', subject, message: `${message} ${hint}`, location }
       }),
     )
+  // These failures are described anew each time, so a reported one is equal but not identical.
+  const reported = [...stepMonitor.reported]
   return {
     counts: { ...addFaultCounts(countFaults(faults), removals), generated },
-    failures: failures.filter(({ message }) => !stepMonitor.reported.has(message)),
+    failures: failures.filter((failure) => !reported.some((one) => deepEqual(one, failure))),
     warnings,
   }
 }
