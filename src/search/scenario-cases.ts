@@ -378,9 +378,10 @@ function appendRecovery(
   baseline: Baseline,
   outage: { readonly from: SimTime; readonly until: SimTime },
 ): readonly Edit[] {
-  const { audit } = baseline
+  const { audit, drainUs = 0 } = baseline
   const steps = [...listRepairs(scenario, baseline), ...(audit ? [audit] : [])]
-  const endsAt = outage.until + (audit ? recoveryTimeAfter(outage.until - outage.from) : 0)
+  const endsAt =
+    outage.until + (audit ? recoveryTimeAfter(outage.until - outage.from) + drainUs : 0)
   return [
     append('steps', startSteps({ at: outage.until }, steps)),
     set(['duration'], formatDuration(seconds(Math.ceil(endsAt / seconds(1))))),

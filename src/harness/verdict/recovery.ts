@@ -22,8 +22,11 @@ export interface RecoveryCheck {
   readonly serving: readonly string[]
   /** The machines that the steps leave unable to work even without faults. */
   readonly waivers: readonly Waiver[]
-  /** If true, the lasting faults of the test end before the audit too. See slow-links.ts. */
-  readonly endsFaults?: true
+  /**
+   * If set, the lasting faults of the test end before the audit too. The audit gets this much more
+   * time, because delayed packets are still under way. See slow-links.ts.
+   */
+  readonly drainUs?: Micros
 }
 
 /** The longest pause of real etcd in discovery. It is stated here so that a defect of the simulated client cannot raise it. */
@@ -86,7 +89,7 @@ export function runAudit(
 
 /** Returns the steps before the audit. They start etcd again on the bare machines on which a fault may have ended it. */
 export const listRepairs = ({ machines }: Scenario, check: RecoveryCheck): readonly Step[] => [
-  ...(check.endsFaults ? [{ heal: true, 'allow-failure': true } as const] : []),
+  ...(check.drainUs === undefined ? [] : [{ heal: true, 'allow-failure': true } as const]),
   ...machines.flatMap(({ name, bare }) =>
     bare && check.serving.includes(name) ? { start: name, 'allow-failure': true } : [],
   ),
@@ -107,7 +110,8 @@ export function recover(simulation: Simulation, check: RecoveryCheck): Simulatio
   schedule(listRepairs(fork.scenario, check))
   // A replacement outlasts its fault, because the machine still has to join.
   const isSettled = () => !fork.awaitsProgress && fork.world.replacements.length === 0
-  if (runAudit(fork, check.audit)) awaitRecovery(fork, isSettled)
+  const withinUs = recoveryTimeAfter(fork.now) + (check.drainUs ?? 0)
+  if (runAudit(fork, check.audit, withinUs)) awaitRecovery(fork, isSettled)
   return fork
 }
 

@@ -2,6 +2,7 @@
 // excuse a member that would be down anyway. A run with such a waiver is therefore checked a second
 // time, with all faults ended before the audit. Only the failure of that audit counts.
 
+import { impactOn } from '../../world/actions/impact.ts'
 import type { Simulation } from '../engine/simulation.ts'
 import type { Baseline } from './baseline.ts'
 import { findSeparatingFault, isDelay } from './cut-off.ts'
@@ -23,7 +24,9 @@ export function toCheckWithoutDelays(
   const waivers = baseline.waivers.filter(({ machine }) => !slowed.includes(machine))
   const to = baseline.serving.filter((name) => !waivers.some(({ machine }) => machine === name))
   const audit = { audit: { ...Object(baseline.audit?.audit), to } }
-  return { ...baseline, audit, waivers, endsFaults: true }
+  const delays = run.world.activeFaults.filter(isDelay).map(({ action }) => action)
+  const impact = impactOn(delays, { from: '*', to: '*' })
+  return { ...baseline, audit, waivers, drainUs: impact.kind === 'slows' ? impact.byUs : 0 }
 }
 
 export const failsRecovery = ({ verdict, failures }: CaseDecision): boolean =>

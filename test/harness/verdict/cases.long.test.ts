@@ -186,6 +186,20 @@ describe.each(['100ms', '200ms'])('a lasting delay of %s on all links', (delay) 
   })
 })
 
+test('a lasting delay that is longer than the time to recover fails no search', async () => {
+  const text = `
+cluster: 3
+steps:
+  - { at: 12s, delay: { from: m1, to: "*", by: 5m } }
+duration: 30s`
+  const faults = [{ at: '20s', isolate: 'm2', duration: '5s' }]
+
+  expect(hasFailed(createSubject(text).run(0, faults))).toBe(false)
+  await check(parse(text), { seed: 1, runs: 1, faults: fc.constant(faults) }, (world) =>
+    world.advance('30s'),
+  )
+})
+
 test('a leader that keeps its followers over a lasting slow link fails no search', () => {
   const subject = createSubject(`
 cluster: 3
