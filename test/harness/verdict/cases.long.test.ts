@@ -175,7 +175,7 @@ describe.each(['100ms', '200ms'])('a lasting delay of %s on all links', (delay) 
   })
 
   test('does not excuse it after the body of a test either', async () => {
-    const options = { seed: 1, runs: 1, faults: fc.constant(kill), shrinkTime: '0s' }
+    const options = { seed: 1, runs: 1, faults: fc.constant(kill), shrinkTime: '0s' } as const
     const search = (name: string) =>
       check(parse(slow(name)), options, (world) => world.advance('30s'))
 
