@@ -6,13 +6,14 @@ import { impactOn } from '../../world/actions/impact.ts'
 import type { Simulation } from '../engine/simulation.ts'
 import type { Baseline } from './baseline.ts'
 import { findSeparatingFault, isDelay } from './cut-off.ts'
-import type { CaseDecision } from './search-verdict.ts'
+import type { Exemption } from './exemption.ts'
+import type { Decision } from './verdict.ts'
 
 /** Returns what the second check holds the run to, or undefined if it needs none. */
 export function toCheckWithoutDelays(
   run: Simulation,
   baseline: Baseline,
-  { verdict, exemptions }: CaseDecision,
+  { verdict, exemptions }: Decision & { readonly exemptions: readonly Exemption[] },
 ): Baseline | undefined {
   const isSlowed = (machine: string) => {
     const fault = findSeparatingFault(run, machine)
@@ -29,5 +30,5 @@ export function toCheckWithoutDelays(
   return { ...baseline, audit, waivers, drainUs: impact.kind === 'slows' ? impact.byUs : 0 }
 }
 
-export const failsRecovery = ({ verdict, failures }: CaseDecision): boolean =>
+export const failsRecovery = ({ verdict, failures }: Decision): boolean =>
   verdict.kind === 'failed' && failures.some((one) => one.isUnfinishedAudit && !one.knownBug)
