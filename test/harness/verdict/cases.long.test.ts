@@ -175,7 +175,7 @@ describe.each(['100ms', '200ms'])('a lasting delay of %s on all links', (delay) 
   })
 
   test('does not excuse it after the body of a test either', async () => {
-    const options = { seed: 1, runs: 1, faults: fc.constant(kill), shrinkTime: '0s' }
+    const options = { seed: 1, runs: 1, faults: fc.constant(kill), shrinkTime: '0s' } as const
     const search = (name: string) =>
       check(parse(slow(name)), options, (world) => world.advance('30s'))
 
@@ -184,6 +184,20 @@ describe.each(['100ms', '200ms'])('a lasting delay of %s on all links', (delay) 
     )
     await search('search-pass-waiver-with-restart')
   })
+})
+
+test('a lasting delay that is longer than the time to recover fails no search', async () => {
+  const text = `
+cluster: 3
+steps:
+  - { at: 12s, delay: { from: m1, to: "*", by: 5m } }
+duration: 30s`
+  const faults = [{ at: '20s', isolate: 'm2', duration: '5s' }]
+
+  expect(hasFailed(createSubject(text).run(0, faults))).toBe(false)
+  await check(parse(text), { seed: 1, runs: 1, faults: fc.constant(faults) }, (world) =>
+    world.advance('30s'),
+  )
 })
 
 test('a leader that keeps its followers over a lasting slow link fails no search', () => {
