@@ -259,6 +259,16 @@ describe('an entry module', () => {
     expect(output).toBe('80')
   })
 
+  test('ignores an unreadable tsconfig only if it belongs to an installed package', async () => {
+    const inFolder = (folder: string) => ({
+      [`${folder}/main.ts`]: 'console.log(1 as number)',
+      [`${folder}/tsconfig.json`]: '{ "extends": "./unpublished.json" }',
+    })
+
+    expect(await run(inFolder('node_modules/app'))).toEqual(['1', '1'])
+    await expect(run(inFolder('src'))).rejects.toThrow('Cannot read its tsconfig.json')
+  })
+
   test('has its own global properties whose keys are symbols', async () => {
     const output = await run({
       'main.cjs': `const key = Symbol.for('db'), had = key in globalThis

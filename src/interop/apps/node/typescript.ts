@@ -5,7 +5,7 @@
 // can emit decorator metadata.
 
 import { createRequire } from 'node:module'
-import { dirname } from 'node:path'
+import { dirname, sep } from 'node:path'
 import type { TransformFailure } from 'esbuild'
 import type { TsConfigResult } from 'get-tsconfig'
 import { throwIssue } from '../../../base/errors.ts'
@@ -43,6 +43,8 @@ function findTsconfig(file: string): TsConfigResult | null {
   try {
     return getTsconfig(dirname(file), 'tsconfig.json', tsconfigCache)
   } catch (error) {
+    // The file of an installed package often extends one that was not published with it.
+    if (file.split(sep).includes('node_modules')) return null
     return throwBadModule(file, `Cannot read its tsconfig.json: ${(error as Error).message}`)
   }
 }
