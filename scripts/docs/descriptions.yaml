@@ -234,6 +234,7 @@ errors:
   CONTROL_UNKNOWN_KEY: The request body has a key that this endpoint does not accept.
   CONTROL_UNKNOWN_PATH: The control API has no such endpoint.
   NOT_SIMULATED: The file has a setting that could matter and is not simulated, such as a flag of etcd, /etc/hosts or etcd 2.
+  FORMAT_CHARACTER: An unquoted value starts with a character that YAML reserves.
   FORMAT_ALIAS: A value starts with an asterisk, which YAML reads as an alias.
   FORMAT_CORRUPT_GZIP: The compressed user-data cannot be decompressed.
   FORMAT_LOCAL_FILE: A Butane config has a local unit, tree or config, which etcdsim does not read.
