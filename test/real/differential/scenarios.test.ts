@@ -4,6 +4,7 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
+import { SimError } from '../../../src/base/errors.ts'
 import { seconds } from '../../../src/base/time.ts'
 import { capabilitiesOf, type EtcdVersion } from '../../../src/base/version.ts'
 import { loadResolvedFile } from '../../../src/frontends/cli/scenario-files.ts'
@@ -99,13 +100,20 @@ const additionAfterPowerLoss = (version: EtcdVersion): Scenario =>
     duration: '46s',
   })
 
-/** A scenario for a version whose optional binary is missing runs as 3.5. */
+/** A scenario for a version whose optional binary is missing runs as 3.5, unless an image tag pins that version. */
 async function loadBuiltin(name: string): Promise<Scenario> {
   const file = { path: builtinPath(name), displayName: name }
   const { scenario: loaded } = await loadResolvedFile(file)
   const isNewer = loaded.etcdVersion === '3.6' || loaded.etcdVersion === '3.7'
   const isInstalled = SIMULATED_RELEASES.some(({ version }) => version === loaded.etcdVersion)
-  return isNewer && !isInstalled ? (await loadResolvedFile(file, '3.5')).scenario : loaded
+  if (!isNewer || isInstalled) return loaded
+  try {
+    return (await loadResolvedFile(file, '3.5')).scenario
+  } catch (thrown) {
+    if (thrown instanceof SimError && thrown.issues[0]?.code === 'SCENARIO_PINNED_VERSION')
+      return loaded
+    throw thrown
+  }
 }
 
 // The built-in scenarios are simulated in advance, because a simulation would delay the steps of the other runs.
