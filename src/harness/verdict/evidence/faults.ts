@@ -82,7 +82,7 @@ export function examineFaults(input: {
         return { kind: 'idle-fault', subject, message: `${message} ${hint}`, location }
       }),
     )
-  // These failures are described anew each time, so a reported one is equal but not identical.
+  // These failures are created again for each verdict, so a reported one is equal but not identical.
   const reported = [...stepMonitor.reported]
   return {
     counts: { ...addFaultCounts(countFaults(faults), removals), generated },
