@@ -176,11 +176,12 @@ describe.each(['100ms', '200ms'])('a lasting delay of %s on all links', (delay) 
 
   test('does not excuse it after the body of a test either', async () => {
     const options = { seed: 1, runs: 1, faults: fc.constant(kill), shrinkTime: '0s' } as const
+    // A body keeps the scenario's expectations, and `healthy: true` would fail the run by itself.
     const search = (name: string) =>
-      check(parse(slow(name)), options, (world) => world.advance('30s'))
+      check({ ...parse(slow(name)), expect: [] }, options, (world) => world.advance('30s'))
 
     await expect(search('search-fail-waiver-hides-no-restart')).rejects.toThrow(
-      'etcd is not running on m1',
+      /did not recover.*etcd is not running on m1/s,
     )
     await search('search-pass-waiver-with-restart')
   })
