@@ -1,3 +1,4 @@
+import { stripVTControlCharacters } from 'node:util'
 import { describe, expect, test } from 'vitest'
 import { longTest } from '../../support/long-suite.ts'
 import { etcdsim } from './run-cli.ts'
@@ -17,8 +18,7 @@ describe('walk', () => {
     const colored = await etcdsim('walk', 'new-cluster', '--color', 'always')
 
     expect(colored.out).not.toBe(plain.out)
-    // biome-ignore lint/suspicious/noControlCharactersInRegex: the escapes are what is looked for
-    expect(colored.out.replace(/\x1b\[[0-9;]*m/g, '')).toBe(plain.out)
+    expect(stripVTControlCharacters(colored.out)).toBe(plain.out)
   })
 
   longTest('--explain adds explanations to the walkthrough', async () => {
