@@ -58,7 +58,7 @@ export class BodySearch implements TestSubject<PlannedCase, BodyRun> {
   private readonly spaces = new WeakMap<BaselineRun, FaultSpace>()
   /** The outcomes of the last case and of its baseline. */
   private latest: { outcome: Outcome<unknown>; first: Outcome<unknown> } | undefined
-  /** The failures of the applications that no input has given anything to do. */
+  /** One failure for each application that has been idle in every baseline so far, whatever the input. */
   private idleApps: Outcome<unknown>['idleApps']
   private started = 0
   private skipped = 0
@@ -81,7 +81,8 @@ export class BodySearch implements TestSubject<PlannedCase, BodyRun> {
       if (outcome.isSkipped) throwIdleExample(name, 'fc.pre skipped it')
       const { evidence } = requirePass(outcome, `Failed in ${name}.`)
       const unstarted = outcome.listUnstartedFaults().map((step) => formatLiteral(step))
-      // If the faults have become idle, a bug that is still there is the more useful failure.
+      // Try the neighbours before complaining that the example's faults have no effect any more,
+      // because a neighbour that still finds the bug gives the more useful error.
       const nearby = await this.repeatExample(name, example, first)
       requireLiveFaults(name, outcome.faults, { ...evidence.faults.generated, unstarted })
       for (const exemption of outcome.exemptions) log(`${name}: ${describeExemption(exemption)}`)

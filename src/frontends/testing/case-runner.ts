@@ -100,7 +100,7 @@ export class CaseRunner {
     return { scenario, input, outcome, baseline }
   }
 
-  /** Returns the outcome of the baseline instead, if that fails or the search has no faults. */
+  /** Runs a case with its faults. If its baseline has failed, or the search has no faults, returns the baseline's outcome. */
   async run(one: Case, first?: BaselineRun): Promise<Outcome<unknown>> {
     const { outcome, baseline } = first ?? (await this.findBaseline(one))
     return baseline === undefined ? outcome : this.runOnce(one, baseline)

@@ -101,7 +101,7 @@ function toScenario(
   return { ...recorded, title, saved, needs, narration, expect }
 }
 
-/** Saves the cluster's side of the run as a scenario. */
+/** Saves the run as a scenario file, beside the files that it includes. The test's own code is not part of it. */
 export function writeScenario(failed: FailedRun, options: SaveOptions): void {
   const { yaml, files } = serializeScenario(toScenario(failed, options))
   for (const [name, bytes] of files) writeOutput(name, Buffer.from(bytes, 'latin1'))

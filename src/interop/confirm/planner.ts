@@ -425,7 +425,8 @@ class Planner {
         if (!isDiscoveryHost(machine)) this.onElection()
         return
       case 'lease.extended':
-        // Moving the real leadership restarts the leases again, so it cannot wait for the next step.
+        // A new leader restarts the TTL of every lease. Transfer the real leadership soon, and not at
+        // the next step, so that the real leases restart at about the same time as the simulated ones.
         this.leaderDueAt = t + ELECTION_SPREAD_US
         return
       case 'machine.crashed':

@@ -18,7 +18,7 @@ import {
 const MEMBER_CHANGE = /member[ /](add|remove)|(POST|DELETE) \S+\/v2\/members/
 
 export class Races {
-  /** Why all later outcomes count as races. Set at the first fault that needs exact timing. */
+  /** Set at the first fault that needs exact timing, after which every outcome counts as a race. It is the reason to report. */
   all: string | undefined
   /** The requests that were sent just before a fault. */
   private readonly interrupted = new Set<Subject>()
