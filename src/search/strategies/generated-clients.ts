@@ -97,4 +97,4 @@ export function drawClients(
  * @param option How the front end turns them off.
  */
 export const describeNeededClients = (option: string): string =>
-  `The search has added the step "generated-clients". If your test fails only because it does not expect their keys under k/, turn them off with \`${option}\`.`
+  `The search has added the step "generated-clients", whose clients write keys under k/. If your test fails only because it does not expect those keys, turn the clients off with \`${option}\`.`
