@@ -11,7 +11,10 @@ const INT32_LIMIT = 2 ** 31
 export const UNLIMITED_PERIODS = 2 ** 30 - 1
 
 /** Matches standalone integers, but not digits within a date, duration, fraction or name. */
-const NUMERALS = /(?<=^|[ =(-]|":|")\d+(?=$|[ ,"})])/g
+const NUMERAL = /(?<=^|[ =(-]|":|")(\d+)(?=$|[ ,"})])/
+
+/** Returns the parts of a text. Those at odd positions are its integers. */
+const splitAtNumerals = (text: string): readonly string[] => text.split(NUMERAL)
 
 /**
  * Given a number sampled in three consecutive periods, returns for how many more periods it can be
@@ -37,23 +40,20 @@ export function maxStringExtrapolation(
   third: string,
   mayGrow = false,
 ): number {
-  if (first.length !== third.length || second.length !== third.length) return 0
-  const template = third.replace(NUMERALS, '')
-  if (first.replace(NUMERALS, '') !== template || second.replace(NUMERALS, '') !== template)
-    return 0
+  if (!mayGrow && (first.length !== third.length || second.length !== third.length)) return 0
+  const [ones, twos] = [splitAtNumerals(first), splitAtNumerals(second)]
+  const threes = splitAtNumerals(third)
+  if (ones.length !== threes.length || twos.length !== threes.length) return 0
   let times = UNLIMITED_PERIODS
-  for (const { 0: numeral, index } of third.matchAll(NUMERALS)) {
-    const end = index + numeral.length
-    const [inFirst, inSecond] = [first.slice(index, end), second.slice(index, end)]
-    if (inFirst === numeral && inSecond === numeral) continue
-    if (inFirst.startsWith('0') || inSecond.startsWith('0')) return 0
-    const room = Math.floor(
-      (10 ** numeral.length - 1 - Number(numeral)) / (Number(numeral) - Number(inSecond)),
-    )
+  for (const [index, three] of threes.entries()) {
+    const [one = '', two = ''] = [ones[index], twos[index]]
+    if (one === three && two === three) continue
+    if (index % 2 === 0 || [one, two, three].some((digits) => digits.startsWith('0'))) return 0
+    const room = Math.floor((10 ** one.length - 1 - Number(three)) / (Number(three) - Number(two)))
     times = Math.min(
       times,
-      maxNumberExtrapolation(Number(inFirst), Number(inSecond), Number(numeral)),
-      mayGrow ? UNLIMITED_PERIODS : room,
+      maxNumberExtrapolation(Number(one), Number(two), Number(three)),
+      mayGrow ? UNLIMITED_PERIODS : Math.max(0, room),
     )
   }
   return times
@@ -91,16 +91,16 @@ interface Fields {
 }
 
 function createStringExtrapolator(before: string, now: string): (times: number) => string {
+  const befores = splitAtNumerals(before)
   const parts: { readonly words: string; readonly numeral: number; readonly by: number }[] = []
-  let end = 0
-  for (const { 0: numeral, index } of now.matchAll(NUMERALS)) {
-    const previous = before.slice(index, index + numeral.length)
-    if (previous === numeral) continue
-    const delta = Number(numeral) - Number(previous)
-    parts.push({ words: now.slice(end, index), numeral: Number(numeral), by: delta })
-    end = index + numeral.length
+  let rest = ''
+  for (const [index, part] of splitAtNumerals(now).entries()) {
+    if (part === befores[index]) rest += part
+    else {
+      parts.push({ words: rest, numeral: Number(part), by: Number(part) - Number(befores[index]) })
+      rest = ''
+    }
   }
-  const rest = now.slice(end)
   return (times) => {
     let text = ''
     for (const { words, numeral, by: delta } of parts)

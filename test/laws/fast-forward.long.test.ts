@@ -110,3 +110,13 @@ duration: 42m`
   },
   120_000,
 )
+
+test('a skipped cycle of snapshots has the same journal, whose counters gain digits', () => {
+  const text = `
+etcd-version: "0.4"
+cluster: { size: 3, flags: [-snapshot-count=596] }
+steps: [{ at: 20s, isolate: leader }]
+duration: 2h`
+
+  expect(compareWithFullRun(parse(text))).toEqual({ hasSkipped: true })
+}, 120_000)
