@@ -1,11 +1,20 @@
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import type { Browser, Page } from '../../scripts/tools/playwright.ts'
-import { actOn, openPage, pickFile, saveBy, settled, shownRun, startBrowser } from './browser.ts'
+import {
+  actOn,
+  openPage,
+  pickFile,
+  saveBy,
+  settled,
+  shownRun,
+  startBrowser,
+  VIEWPORT,
+} from './browser.ts'
 
 const FAILING = 'cluster: 1\nexpect: [{ at: 6s, leader: none }]\nduration: 6s\n'
 const PASSING = `# My secret.\n${FAILING.replace('none', 'm1')}`
@@ -198,4 +207,24 @@ test("a report's link opens its own run after that has been corrected", async ()
   expect(await verdictOf(page)).toBe('✕ Failed')
   await showTab(page, 'Config')
   expect([await editorOf(page).inputValue(), errors]).toEqual([PASSING, []])
+})
+
+test('the page changes its run in a frame that may not change its address', async () => {
+  const text = readFileSync('dist/playground.html', 'utf8')
+  const srcdoc = text.replaceAll('&', '&amp;').replaceAll('"', '&quot;')
+  const file = join(folder, 'course.html')
+  writeFileSync(
+    file,
+    `<meta charset="utf-8"><iframe width="1400" height="860" srcdoc="${srcdoc}"></iframe>`,
+  )
+  const page = await (await browser.newContext({ viewport: VIEWPORT })).newPage()
+  const errors: string[] = []
+  page.on('pageerror', ({ message }) => errors.push(message))
+  await page.goto(pathToFileURL(file).href)
+  const frame = page.frames()[1] ?? page.mainFrame()
+
+  await frame.evaluate("etcdsim.load({ scenarioName: 'one-write', steps: [], edits: {} })")
+
+  expect(await frame.evaluate('etcdsim.runSpec.value.scenarioName')).toBe('one-write')
+  expect(errors).toEqual([])
 })

@@ -49,11 +49,20 @@ export const currentUrl = (): string => location.href.replace(/#.*$/, '') + form
 
 /** Updates the current entry of the history. */
 export function updateAddressBar(): void {
-  if (!isReportShown.value) history.replaceState(null, '', formatCurrentLink())
+  if (!isReportShown.value) writeHistory('replaceState')
 }
 
 export function addHistoryEntry(): void {
-  history.pushState(null, '', formatCurrentLink())
+  writeHistory('pushState')
+}
+
+function writeHistory(method: 'pushState' | 'replaceState'): void {
+  const link = formatCurrentLink()
+  try {
+    history[method](null, '', link)
+  } catch {
+    // A browser refuses this in a frame with `srcdoc`, where the page works without an address.
+  }
 }
 
 /**
