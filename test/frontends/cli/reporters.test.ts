@@ -201,6 +201,16 @@ describe('reports', () => {
     `)
   })
 
+  test('github appends to a summary that quotes a scenario', async () => {
+    const before = '```yaml\ncluster: 3\n```\n'
+    const page = writeTempFile('quoting.md', before)
+    const env = { GITHUB_STEP_SUMMARY: page }
+    const { code } = await runCli(['run', good, '--reporter', 'github'], { env })
+
+    expect(code).toBe(0)
+    expect(readFileSync(page, 'utf8')).toContain(`${before}1 passed`)
+  })
+
   test('github annotates each line once, with workspace-relative paths, alternating between scenarios', async () => {
     const two = `${IDLE_MACHINE}expect:\n  - { by: 3s, leader: m1 }\n  - { by: 4s, leader: m1 }\n`
     const file = writeTempFile('two.yaml', two)

@@ -46,10 +46,13 @@ export function githubReporter(output: ReportOutput, job: JobInfo): Reporter {
   }
 }
 
+/** The summary is only appended to, so it may hold any text, such as a quoted scenario. */
 export const findSummaryFile = ({
   GITHUB_STEP_SUMMARY: path,
 }: ReportOutput['env']): OutputFile | undefined =>
-  path ? { path, example: 'GITHUB_STEP_SUMMARY=summary.md' } : undefined
+  path
+    ? { path, example: 'GITHUB_STEP_SUMMARY=summary.md', isEarlierVersion: () => true }
+    : undefined
 
 function formatAnnotation(failed: FailedLine, workspace: string | undefined): string {
   const { name, file, line, column, text, facts, command } = failed
