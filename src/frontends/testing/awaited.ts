@@ -36,13 +36,19 @@ function failUnlessSettled(error: Error): () => void {
     errors.push(error)
     return () => void (errors.includes(error) && errors.splice(errors.indexOf(error), 1))
   }
-  // Any of several concurrent tests may await the call, so only the last to end can fail.
-  const tests = findVitestCaller()?.tests ?? []
-  const running = new Set(tests)
-  for (const test of tests)
-    test.context?.onTestFinished?.(() => {
-      // A test that has failed or timed out already has a better error.
-      if (test.result?.state !== 'fail' && running.delete(test) && running.size === 0) throw error
-    })
+  // Any of several concurrent tests may await the call, so only the last to end can fail. The hook of
+  // another suite may await it too, and outlast them all.
+  const caller = findVitestCaller()
+  const running = new Set(caller?.mayBeSuiteHook ? [] : caller?.tests)
+  for (const test of running)
+    try {
+      test.context?.onTestFinished?.(() => {
+        // A test that has failed or timed out already has a better error.
+        if (test.result?.state !== 'fail' && running.delete(test) && running.size === 0) throw error
+      })
+    } catch {
+      // Vitest refuses a listener for a test that has ended and is calling its listeners.
+      running.delete(test)
+    }
   return () => running.clear()
 }

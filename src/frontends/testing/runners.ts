@@ -13,6 +13,7 @@ interface VitestTask {
     readonly state: string
     readonly startTime?: number
     readonly duration?: number
+    readonly hooks?: { readonly beforeAll?: string; readonly afterAll?: string }
   }
   readonly context?: { onTestFinished?(listener: () => void): void }
 }
@@ -31,7 +32,15 @@ export function findVitestCaller() {
   const worker: VitestWorker | undefined = Reflect.get(globalThis, '__vitest_worker__')
   if (worker === undefined) return undefined
   const { filepath, current } = worker
-  return { filepath, tests: listRunningTests(current?.file) }
+  const file = current?.file
+  return { filepath, tests: listRunningTests(file), mayBeSuiteHook: runsSuiteHook(file) }
+}
+
+function runsSuiteHook(task: VitestTask | undefined): boolean {
+  // A hook that has thrown keeps its state.
+  if (task?.result === undefined || task.result.duration !== undefined) return false
+  const { beforeAll, afterAll } = task.result.hooks ?? {}
+  return beforeAll === 'run' || afterAll === 'run' || task.tasks?.some(runsSuiteHook) === true
 }
 
 function listRunningTests(task: VitestTask | undefined): readonly VitestTask[] {

@@ -18,6 +18,10 @@ test('a test of Vitest fails if it ends while its check, simulate or fuzz is run
     'fails for check with a body': unawaited('check'),
     'passes beside a call that a neighbour awaits': [],
     'passes if it awaits its call beside others': [],
+    'passes while it cleans up': [],
+    'passes beside a neighbour that cleans up': [],
+    'passes beside a call that the hook of another suite awaits': [],
+    'passes after its hook': [],
     'fails as a concurrent test': unawaited('simulate'),
   })
 })
