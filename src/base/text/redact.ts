@@ -34,6 +34,9 @@ const USER_PASSWORD =
  */
 const ADDRESS_PASSWORD = /(?<![\w.:-])([\w.-]+:)(?![,;])[^\s/\\"']+(?=@(?!sha256:))/g
 
+/** A word up to its last `@`. In a whole text, `ADDRESS_PASSWORD` would scan ahead from every colon. */
+const BEFORE_HOST = /(?<![^\s/\\"'])[^\s/\\"']*@(?:sha256:)?/g
+
 const PRIVATE_KEY = /(?<=-----BEGIN [A-Z ]*PRIVATE KEY-----)[^-]*/g
 
 /** Masks private keys, and the passwords that follow the name of a user. */
@@ -45,7 +48,7 @@ export const redactCredentials = (text: string): string =>
       return password === undefined ? name : `${name}:${REDACTED}`
     })
     .replace(USER_PASSWORD, `$1${REDACTED}`)
-    .replace(ADDRESS_PASSWORD, `$1${REDACTED}`)
+    .replace(BEFORE_HOST, (word) => word.replace(ADDRESS_PASSWORD, `$1${REDACTED}`))
 
 /** Also masks the values of settings whose names suggest a secret. */
 export const redactText = (text: string): string =>

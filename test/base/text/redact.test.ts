@@ -19,3 +19,11 @@ test.each([
 ])('keeps %s', (text) => {
   expect(redactCredentials(text)).toBe(text)
 })
+
+test('masks an address beside a long list of pairs, which an application may store as one value', () => {
+  const pairs = 'shard:1,'.repeat(50_000)
+
+  expect(redactCredentials(`app:kettle@db,${pairs} etcd:v3@sha256:ab`)).toBe(
+    `app:REDACTED@db,${pairs} etcd:v3@sha256:ab`,
+  )
+})
