@@ -83,6 +83,12 @@ describe.each<
     'Run etcd directly',
     CONTAINER,
   ],
+  [
+    './usr/local/bin/etcd',
+    { kv: CONTAINER.kv.replace(' etcd ', ' ./usr/local/bin/etcd ') },
+    'Write the absolute path',
+    CONTAINER,
+  ],
   ['--volume', { kv: docker('--net=host') }, 'on a writable volume', CONTAINER],
   ['/run/kv', { kv: ETCD.replace('/var/lib', '/run') }, 'Keep the data on a disk', { kv: ETCD }],
   [
