@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs'
+import { dirname } from 'node:path'
 
 /** A scenario in the documentation. */
 interface DocumentedScenario {
@@ -16,12 +17,13 @@ export const listCodeBlocks = (page: string, language: string): readonly string[
     .filter((match) => match[1] === language)
     .map(([, , block = '']) => block)
 
-/** Whether the block names a file, and the page has a command that fails on that file. */
+/** Whether the block names a file, and the page has a command that fails on that file or its folder. */
 function isShownFailing(block: string, page: string): boolean {
   const file = /^# (\S+)\n/.exec(block)?.[1]
   const failing: readonly string[] =
     readFileSync(page, 'utf8').match(/^.* # exits with \d$/gm) ?? []
-  return file !== undefined && failing.some((command) => command.includes(` ${file} `))
+  const paths = file === undefined ? [] : [file, dirname(file)]
+  return paths.some((path) => failing.some((command) => command.includes(` ${path} `)))
 }
 
 /**
