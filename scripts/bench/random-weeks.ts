@@ -20,6 +20,7 @@ export function drawWeek(seed: number): ScenarioInput {
     { partition: [some, machines.slice(some.length)] },
     { partition: [[one], [other]] },
     { 'partition-oneway': { from: one, to: other } },
+    { hold: { from: one, to: '*' } },
     { crash: some },
     { stop: one },
     { pause: one },

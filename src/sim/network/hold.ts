@@ -1,5 +1,6 @@
 // The `hold` fault: a link keeps its packets, and replays them when the fault ends.
 
+import { AppendOnlyList } from '../../base/append-only-list.ts'
 import type { Micros, SimTime } from '../../base/time.ts'
 import type { NetworkEnv } from './environment.ts'
 import type { Link } from './link.ts'
@@ -26,10 +27,12 @@ export function replayHeldPackets(
   link: Link,
   replayUs: Micros,
 ): void {
-  const isOnLink = ({ packet }: Network['held'][number]) =>
+  const all = network.held.slice(0, network.held.next)
+  const isOnLink = ({ packet }: (typeof all)[number]) =>
     packet.from === link.from && packet.to === link.to
-  const backlog = network.held.filter(isOnLink)
-  network.held = network.held.filter((held) => !isOnLink(held))
+  const backlog = all.filter(isOnLink)
+  network.held = new AppendOnlyList(0)
+  for (const held of all) if (!isOnLink(held)) network.held.push(held)
   const firstAt = backlog[0]?.at ?? env.now
   const scale = Math.min(1, replayUs / Math.max(1, env.now - firstAt))
   const delays = new Map<number, Micros>()

@@ -7,6 +7,7 @@
 // link-faults.ts decide what is reachable, and hold.ts keeps packets back. The model follows Linux
 // TCP and Go's net/http.
 
+import { AppendOnlyList } from '../../base/append-only-list.ts'
 import { assertDefined } from '../../base/assert.ts'
 import type { Micros, SimTime } from '../../base/time.ts'
 import { eventRank, PACKET_EVENT } from '../kernel/event-priority.ts'
@@ -172,7 +173,7 @@ export interface Network {
    */
   readonly blocked: Set<string>
   /** The packets that `hold` faults have kept, with their times of arrival, oldest first. */
-  held: { readonly packet: Packet; readonly at: SimTime }[]
+  held: AppendOnlyList<{ readonly packet: Packet; readonly at: SimTime }>
   readonly ranges: NetworkRanges
   nextConnection: number
   nextExchange: ExchangeId
@@ -242,7 +243,7 @@ export function createNetwork(
     forgotten: [],
     firewall,
     blocked: new Set(),
-    held: [],
+    held: new AppendOnlyList(0),
     ranges,
     nextConnection: 1,
     nextExchange: 1,
@@ -271,7 +272,7 @@ export function cloneNetwork(network: Network): Network {
     forgotten: network.forgotten,
     firewall: network.firewall,
     blocked: new Set(network.blocked),
-    held: [...network.held],
+    held: network.held.clone(),
     ranges: network.ranges,
     nextConnection: network.nextConnection,
     nextExchange: network.nextExchange,
