@@ -120,3 +120,46 @@ duration: 2h`
 
   expect(compareWithFullRun(parse(text))).toEqual({ hasSkipped: true })
 }, 120_000)
+
+test.each([
+  '{ at: 1h, exit-code: 2 }',
+  '{ at: 1h, exit-code: 1 }',
+  '{ at: 1h, since: 50m, journal: { contains: no-such-flag } }',
+  '{ at: 1h, since: 50m, journal: { contains: "Aug 10 00:41:" } }',
+  '{ at: 1h, since: 50m, event: { kind: process.started }, count: 1 }',
+  '{ never: { event: { kind: process.started } }, since: 50m }',
+])(
+  'a loop is skipped before the window of %s, or once that has its match',
+  (expectation) => {
+    const text = `${RESTARTS}\nexpect: [${expectation}, { always: { leader: none } }]`
+
+    expect(compareWithFullRun(parse(text))).toEqual({ hasSkipped: true })
+  },
+  60_000,
+)
+
+test.each(['0.4', '3.6'])(
+  'the packets that a link of %s has held in skipped cycles are all delivered',
+  (version) => {
+    const text = `
+etcd-version: "${version}"
+cluster: 3
+steps: [{ at: 20s, hold: { from: m1, to: m2, replay: 2s }, duration: 40m }]
+duration: 42m`
+
+    expect(compareWithFullRun(parse(text))).toEqual({ hasSkipped: true })
+  },
+  60_000,
+)
+
+test('a loop whose restarts coincide with the ends of rounds is skipped, and counted from a window that begins with one', () => {
+  const text = `
+cluster: { size: 1, boot-at: 9s, flags: [--no-such-flag] }
+allow-etcd-failure: true
+expect:
+  - { at: 3h, since: 2h50m, event: { kind: unit.started }, count: 1 }
+  - { always: { leader: none } }
+duration: 3h`
+
+  expect(compareWithFullRun(parse(text))).toEqual({ hasSkipped: true })
+})
