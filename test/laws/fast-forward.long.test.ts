@@ -163,3 +163,20 @@ duration: 3h`
 
   expect(compareWithFullRun(parse(text))).toEqual({ hasSkipped: true })
 })
+
+test.each([
+  '{ at: 42m, since: 40m8s, response: kept, output: { contains: keepalived } }',
+  '{ by: 42m, since: 40m8s, response: kept, output: { contains: keepalived } }',
+  '{ never: { response: kept, output: { contains: keepalived } }, since: 40m8s }',
+])('the output of skipped cycles is not new to %s', (expectation) => {
+  const text = `
+cluster: 1
+steps:
+  - { at: 11s, etcdctl: lease grant 30, as: lease }
+  - { at: 12s, etcdctl: lease keep-alive $lease, as: kept, allow-failure: true }
+  - { at: 40m8s, etcdctl: lease revoke $lease }
+expect: [${expectation}]
+duration: 42m`
+
+  expect(compareWithFullRun(parse(text))).toEqual({ hasSkipped: true })
+})
