@@ -37,7 +37,7 @@ export function findVitestCaller() {
 }
 
 function runsSuiteHook(task: VitestTask | undefined): boolean {
-  // A hook that has thrown keeps its state.
+  // Vitest leaves a hook that has thrown in the state `run`, so ignore suites that have ended.
   if (task?.result === undefined || task.result.duration !== undefined) return false
   const { beforeAll, afterAll } = task.result.hooks ?? {}
   return beforeAll === 'run' || afterAll === 'run' || task.tasks?.some(runsSuiteHook) === true
