@@ -144,8 +144,8 @@ test.each(['0.4', '3.6'])(
     const text = `
 etcd-version: "${version}"
 cluster: 3
-steps: [{ at: 20s, hold: { from: m1, to: m2, replay: 2s }, duration: 40m }]
-duration: 42m`
+steps: [{ at: 20s, hold: { from: m3, to: [m1, m2], replay: 2s }, duration: 28m }]
+duration: 30m`
 
     expect(compareWithFullRun(parse(text))).toEqual({ hasSkipped: true })
   },
