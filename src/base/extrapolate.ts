@@ -1,6 +1,8 @@
 // Linear extrapolation of values that grow by a constant amount per period. Used to fast-forward
 // idle periods; see docs/internals/fast-forward.md.
 
+import { extrapolatePort } from './source-port.ts'
+
 /**
  * Numbers below this limit are not extrapolated past it, because serials wrap and bit operations
  * truncate there.
@@ -11,10 +13,16 @@ const INT32_LIMIT = 2 ** 31
 export const UNLIMITED_PERIODS = 2 ** 30 - 1
 
 /** Matches standalone integers, but not digits within a date, duration, fraction or name. */
-const NUMERAL = /(?<=^|[ =(-]|":|")(\d+)(?=$|[ ,"})])/
+const STANDALONE = /(?<=^|[ =(-]|":|")\d+(?=$|[ ,"})])/
+/** Matches the source port in an error of Go, such as `read tcp HOST:PORT->`. */
+const SOURCE_PORT = /(?<=:)\d{5}(?=->)/
+const NUMERAL = new RegExp(`(${STANDALONE.source}|${SOURCE_PORT.source})`)
 
 /** Returns the parts of a text. Those at odd positions are its integers. */
 const splitAtNumerals = (text: string): readonly string[] => text.split(NUMERAL)
+
+const isPortAt = (parts: readonly string[], index: number): boolean =>
+  parts[index + 1]?.startsWith('->') === true
 
 /**
  * Given a number sampled in three consecutive periods, returns for how many more periods it can be
@@ -29,7 +37,7 @@ export function maxNumberExtrapolation(first: number, second: number, third: num
 
 /**
  * Like `maxNumberExtrapolation`, for the integers in a string. Returns 0 if anything else in the
- * string changed.
+ * string changed. A source port may wrap.
  *
  * @param mayGrow Whether an integer may gain a digit. That is safe only if nothing depends on the
  *   length of the string.
@@ -49,6 +57,11 @@ export function maxStringExtrapolation(
     const [one = '', two = ''] = [ones[index], twos[index]]
     if (one === three && two === three) continue
     if (index % 2 === 0 || [one, two, three].some((digits) => digits.startsWith('0'))) return 0
+    if (isPortAt(threes, index)) {
+      if (extrapolatePort(Number(one), Number(two), 1) !== Number(three)) return 0
+      times = Math.min(times, UNLIMITED_PERIODS - 1)
+      continue
+    }
     const room = Math.floor((10 ** one.length - 1 - Number(three)) / (Number(three) - Number(two)))
     times = Math.min(
       times,
@@ -91,20 +104,23 @@ interface Fields {
 }
 
 function createStringExtrapolator(before: string, now: string): (times: number) => string {
-  const befores = splitAtNumerals(before)
-  const parts: { readonly words: string; readonly numeral: number; readonly by: number }[] = []
+  const [befores, nows] = [splitAtNumerals(before), splitAtNumerals(now)]
+  const parts: { readonly words: string; readonly numeral: (times: number) => number }[] = []
   let rest = ''
-  for (const [index, part] of splitAtNumerals(now).entries()) {
+  for (const [index, part] of nows.entries()) {
     if (part === befores[index]) rest += part
     else {
-      parts.push({ words: rest, numeral: Number(part), by: Number(part) - Number(befores[index]) })
+      const [previous, current] = [Number(befores[index]), Number(part)]
+      const numeral = isPortAt(nows, index)
+        ? (times: number) => extrapolatePort(previous, current, times)
+        : createExtrapolator(previous, current)
+      parts.push({ words: rest, numeral })
       rest = ''
     }
   }
   return (times) => {
     let text = ''
-    for (const { words, numeral, by: delta } of parts)
-      text += words + String(numeral + delta * times)
+    for (const { words, numeral } of parts) text += words + String(numeral(times))
     return text + rest
   }
 }

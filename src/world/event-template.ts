@@ -56,7 +56,8 @@ export function countEventRepeats(
   isLoop: boolean,
 ): number {
   let times = count === 0 || templates.length >= 3 * count ? UNLIMITED_PERIODS : 0
-  for (let index = templates.next - count; index < templates.next && times > 0; index += 1) {
+  // The newest events come first, because those of a skipped period are slow to compute.
+  for (let index = templates.next - 1; index >= templates.next - count && times > 0; index -= 1) {
     const [one, two] = [templates.at(index - 2 * count), templates.at(index - count)]
     const three = templates.at(index)
     if (one === undefined || two === undefined || three === undefined) return 0

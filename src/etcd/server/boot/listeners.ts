@@ -1,4 +1,5 @@
 import { joinHostPort } from '../../../base/address.ts'
+import { localPort } from '../../../base/source-port.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { RejectedHandshake } from '../../../sim/network/environment.ts'
 import { NOT_A_HANDSHAKE } from '../../../sim/network/go-errors.ts'
@@ -8,7 +9,6 @@ import type { Config, ListenAddress } from '../options/config.ts'
 import { isCipherSuite, isWithoutTls, type TlsSettings } from '../options/tls.ts'
 import { formatBoundAddress } from '../options/urls.ts'
 import { profileOf } from '../profile.ts'
-import { localPort } from '../transport/failure.ts'
 
 /**
  * Binds the peer listeners, then the client listeners.

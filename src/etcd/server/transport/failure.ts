@@ -1,4 +1,5 @@
 import { hostOf } from '../../../base/address.ts'
+import { localPort } from '../../../base/source-port.ts'
 import { formatGoDialError } from '../../../sim/network/go-errors.ts'
 import type { ConnectionFailure, ExchangeId } from '../../../sim/network/http.ts'
 import { parseRequestTarget } from '../../../sim/network/request-url.ts'
@@ -75,17 +76,6 @@ export function formatWriteFailure(
   const remote = `${hostOf(link.urls[link.picked] ?? '')}:${localPort(exchange)}`
   const ends = `${authorityOf(view.peerUrls[0])}->${remote}`
   return `write tcp ${ends}: ${cause}`
-}
-
-const FIRST_PORT = 32_768
-const PORT_COUNT = 28_232
-
-/**
- * Returns a source port for log lines. The simulated network has no client ports, so the port is
- * derived from the ID of the exchange or connection, within Linux's ephemeral range.
- */
-export function localPort(id: number): number {
-  return FIRST_PORT + (id % PORT_COUNT)
 }
 
 function authorityOf(url = ''): string {
