@@ -180,3 +180,29 @@ duration: 42m`
 
   expect(compareWithFullRun(parse(text))).toEqual({ hasSkipped: true })
 })
+
+test('the errors about a hanging member name the same source ports, which wrap', () => {
+  const text = `
+etcd-version: "3.4"
+cluster: 3
+steps: [{ at: 20s, host: { host: m1, state: hanging } }]
+duration: 4h`
+
+  expect(compareWithFullRun(parse(text))).toEqual({ hasSkipped: true })
+}, 120_000)
+
+test.each(['output: { contains: expired }', 'exit-code: 0'])(
+  'a keep-alive is skipped beside never: { %s }, which its end then breaks',
+  (assertion) => {
+    const text = `
+cluster: 1
+steps:
+  - { at: 11s, etcdctl: lease grant 30, as: lease }
+  - { at: 12s, etcdctl: lease keep-alive $lease, as: kept }
+  - { at: 40m8s, etcdctl: lease revoke $lease }
+expect: [{ never: { response: kept, ${assertion} } }]
+duration: 42m`
+
+    expect(compareWithFullRun(parse(text))).toEqual({ hasSkipped: true })
+  },
+)

@@ -81,7 +81,7 @@ export const REQUEST_EVENT_KINDS: ReadonlySet<TraceEvent['kind']> = new Set([
 ] as const)
 
 /** Matches the limit on the text in `client.responded` and `etcdctl.exited` events. */
-const MAX_TEXT_LENGTH = 1_048_576
+export const MAX_OUTPUT_LENGTH = 1_048_576
 
 /** Returns the route of an HTTP request to the v2 keys API, and undefined for any other action. */
 export function keysRouteOf(action: RequestAction): KeysRoute | undefined {
@@ -119,7 +119,7 @@ export function advanceOutcome(
   }
   if (outcome === null || outcome.endedAt !== null) return outcome
   const append = (more: string): RequestOutcome =>
-    outcome.text.length < MAX_TEXT_LENGTH ? { ...outcome, text: outcome.text + more } : outcome
+    outcome.text.length < MAX_OUTPUT_LENGTH ? { ...outcome, text: outcome.text + more } : outcome
   switch (event.kind) {
     case 'action.applied':
       return { ...outcome, isDisconnected: true }
@@ -200,9 +200,26 @@ export function createRepetitionFilter(
   }
 }
 
-/** Returns the output or response body as text, from an offset into `outcome.text`. */
-export const readOutput = ({ action, text }: RequestOutcome, offset = 0): string =>
-  action.kind === 'etcdctl' ? text.slice(offset) : decodeUtf8(text.slice(offset))
+/** Returns the output or response body as text. */
+export const readOutput = ({ action, text }: RequestOutcome): string =>
+  decodeOutput(action.kind, text)
+
+/** Decodes a text like `RequestOutcome.text`, which for an HTTP request consists of bytes. */
+export const decodeOutput = (kind: RequestAction['kind'], text: string): string =>
+  kind === 'etcdctl' ? text : decodeUtf8(text)
+
+/** Returns what an event adds to the output or response body, even if `text` has no room for it. */
+export function getAddedOutput(before: RequestOutcome | null, { event }: TraceRecord): string {
+  if (before === null || before.endedAt !== null) return ''
+  if (event.kind === 'etcdctl.output') return event.text
+  if (event.kind === 'client.chunk') return event.body
+  if (event.kind !== 'etcdctl.exited' && event.kind !== 'client.responded') return ''
+  // The last event repeats the beginning of the earlier output, up to a limit in bytes.
+  const all = event.kind === 'etcdctl.exited' ? event.output : event.body
+  let repeated = 0
+  while (repeated < before.text.length && all[repeated] === before.text[repeated]) repeated += 1
+  return all.slice(repeated)
+}
 
 export const isSuccessStatus = (status: number): boolean => status >= 200 && status < 300
 

@@ -19,7 +19,8 @@ import { describeEtcdFailures } from '../etcd-errors.ts'
 import type { Aliases, RunView } from '../run-view.ts'
 import type { History } from './history.ts'
 import { isFromSource, matchesValue } from './history.ts'
-import { matchesOutput, matchesText, trimFinalNewline } from './text.ts'
+import { matchesText, trimFinalNewline } from './text.ts'
+import { readWindowOutput } from './window-output.ts'
 
 type Of<K extends HistoryAssertion['kind']> = Extract<HistoryAssertion, { readonly kind: K }>
 
@@ -122,12 +123,13 @@ export const formatTimeMs = (time: SimTime): string => formatDuration(time - (ti
 
 function observeRequest(
   assertion: CommandAssertion | ResponseAssertion,
-  { request, offset }: History,
+  { request, output }: History,
   view: RunView,
 ): Observation {
   if (request === null) return { actual: `"${assertion.id}" was not sent`, values: { sent: false } }
   const actual = describeRequest(request, view)
-  const received = formatRequestResult(request, offset)
+  const text = readWindowOutput(request.action.kind, output)
+  const received = formatRequestResult(request, text)
   const { status, exitCode, failure } = request
   if (failure !== null) return { actual, received, values: { failure } }
   if (request.result !== null && !matchesValue(assertion, request)) {
@@ -139,14 +141,13 @@ function observeRequest(
       values,
     }
   }
-  const text = readOutput(request, offset)
-  const [codeKey, code, expectedCode, textKey, matcher] =
+  const [codeKey, code, expectedCode, textKey] =
     assertion.kind === 'command'
-      ? ['exit-code', exitCode, assertion.exit, 'output', assertion.output]
-      : ['status', status, assertion.status, 'body', assertion.body]
+      ? ['exit-code', exitCode, assertion.exit, 'output']
+      : ['status', status, assertion.status, 'body']
   if (code === null && text === '') return { actual, received, values: { pending: true } }
   const isCodeWrong = expectedCode === null ? hasFailed(request) : code !== expectedCode
-  const isTextWrong = matcher !== null && !matchesOutput(matcher, text)
+  const isTextWrong = !output.isMatch
   const values = {
     ...(isCodeWrong ? { [codeKey]: code } : {}),
     ...(isTextWrong ? { [textKey]: trimFinalNewline(text) } : {}),
@@ -166,9 +167,9 @@ const nameRequest = ({ action }: RequestOutcome): string =>
   /^step-\d+$/.test(action.id) ? formatAction(action) : `"${action.id}"`
 
 /** Formats the complete result of a request in the syntax of an expectation. */
-export function formatRequestResult(request: RequestOutcome, offset = 0): string {
+export function formatRequestResult(request: RequestOutcome, output = readOutput(request)): string {
   const { action, status, exitCode, failure } = request
-  const text = trimFinalNewline(readOutput(request, offset))
+  const text = trimFinalNewline(output)
   if (failure !== null) return formatFields({ failure }, 'all')
   if (action.kind !== 'etcdctl') {
     return status === null ? 'no response' : formatFields({ status, body: text }, 'all')

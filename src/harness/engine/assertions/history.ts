@@ -1,9 +1,9 @@
 import {
   advanceOutcome,
+  getAddedOutput,
   hasSucceeded,
   REQUEST_EVENT_KINDS,
   type RequestOutcome,
-  readOutput,
   requestIdOf,
 } from '../../../analysis/requests/outcome.ts'
 import type { SimTime } from '../../../base/time.ts'
@@ -13,7 +13,8 @@ import { isInternalToService, matchesPattern } from '../../../world/pattern.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { Assertion, CommandAssertion, ResponseAssertion } from '../../scenario/scenario.ts'
 import type { HistoryAssertion } from '../../scenario/timing.ts'
-import { matchesOutput, matchesText } from './text.ts'
+import { matchesText } from './text.ts'
+import { appendOutput, NO_OUTPUT, type WindowOutput } from './window-output.ts'
 
 /** The progress of one history assertion, after the events seen so far. */
 export interface History {
@@ -29,11 +30,15 @@ export interface History {
   readonly discardedAt?: SimTime
   /** Null unless the assertion is about a request that has been sent. */
   readonly request: RequestOutcome | null
-  /** The length of the request's output or response body when the window began. */
-  readonly offset: number
+  readonly output: WindowOutput
 }
 
-export const EMPTY_HISTORY: History = { count: 0, lastMatch: null, request: null, offset: 0 }
+export const EMPTY_HISTORY: History = {
+  count: 0,
+  lastMatch: null,
+  request: null,
+  output: NO_OUTPUT,
+}
 
 /** Returns true if events of this kind can change the history of the assertion. */
 export function canMatchKind(assertion: Assertion, kind: string): boolean {
@@ -60,9 +65,11 @@ export function advanceHistory(
   if (requestIdOf(recorded) !== assertion.id) return history
   const request = advanceOutcome(history.request, recorded)
   if (request === null) return history
-  const offset = recorded.t < from ? request.text.length : history.offset
-  const isMatch = (request.endedAt ?? from) >= from && matchesRequest(assertion, request, offset)
-  return { count: isMatch ? 1 : 0, lastMatch: null, request, offset }
+  const more = recorded.t < from ? '' : getAddedOutput(history.request, recorded)
+  const matcher = assertion.kind === 'command' ? assertion.output : assertion.body
+  const output = appendOutput(history.output, more, request.action.kind, matcher)
+  const isMatch = (request.endedAt ?? from) >= from && matchesRequest(assertion, request, output)
+  return { count: isMatch ? 1 : 0, lastMatch: null, request, output }
 }
 
 export function matchesEvent(
@@ -98,28 +105,22 @@ export function matchesValue(
 function matchesRequest(
   assertion: CommandAssertion | ResponseAssertion,
   request: RequestOutcome,
-  offset: number,
+  { head, isMatch }: WindowOutput,
 ): boolean {
   if (!matchesValue(assertion, request)) return false
   // A v2 `delete` of a missing key fails with 404, which is the outcome that `value: null` asserts.
-  const isExpected = assertion.value !== undefined || hasSucceeded(request)
-  const text = readOutput(request, offset)
+  const isExpected = () => assertion.value !== undefined || hasSucceeded(request)
   if (assertion.kind === 'command') {
     const { exit, output } = assertion
-    if (exit === null && output === null) return isExpected
-    if (request.endedAt === null && getLifetime(request.action) === 'finite' && text === '') {
+    if (exit === null && output === null) return isExpected()
+    if (request.endedAt === null && head === '' && getLifetime(request.action) === 'finite') {
       return false
     }
-    return (
-      (exit === null || exit === request.exitCode) &&
-      (output === null || matchesOutput(output, text))
-    )
+    return (exit === null || exit === request.exitCode) && isMatch
   }
   const { status, body, failure } = assertion
   if (failure !== null) return failure === request.failure
-  if (status === null && body === null) return isExpected
+  if (status === null && body === null) return isExpected()
   if (request.status === null) return false
-  return (
-    (status === null || status === request.status) && (body === null || matchesOutput(body, text))
-  )
+  return (status === null || status === request.status) && isMatch
 }

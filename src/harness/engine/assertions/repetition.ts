@@ -2,15 +2,16 @@
 // fast-forward may skip those that it cannot. From one cycle to the next, an event changes only in
 // counters, IDs, times and durations.
 
+import { requestIdOf } from '../../../analysis/requests/outcome.ts'
 import { matchesField } from '../../../world/pattern.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
-import type { Assertion, TextMatcher } from '../../scenario/scenario.ts'
+import type { Assertion, CommandAssertion, TextMatcher } from '../../scenario/scenario.ts'
 import { isHistoryAssertion } from '../../scenario/timing.ts'
 import type { Aliases } from '../run-view.ts'
 import { bindAlias } from './bind-machines.ts'
 import { canMatchKind, matchesEvent } from './history.ts'
 
-/** Returns false only if neither an event nor any repetition of it can change the assertion's history. */
+/** Returns false only if neither an event nor any repetition of it can change whether the assertion holds. */
 export function mayMatchRepetition(
   written: Assertion,
   record: TraceRecord,
@@ -19,11 +20,22 @@ export function mayMatchRepetition(
   const { event } = record
   if (!isHistoryAssertion(written) || !canMatchKind(written, event.kind)) return false
   const assertion = bindAlias(written, aliases, record)
-  if ('id' in assertion) return true
+  if ('id' in assertion) {
+    if (requestIdOf(record) !== assertion.id) return false
+    const isOutput = assertion.kind === 'command' && event.kind === 'etcdctl.output'
+    return !isOutput || mayMatchOutput(assertion, event.text)
+  }
   if (assertion.kind === 'event') return matchesField(assertion.pattern, 'machine', record)
   if (assertion.kind === 'exit') return matchesEvent(assertion, record)
   const isFromThere = matchesEvent({ ...assertion, matcher: { contains: '' } }, record)
   return isFromThere && event.kind === 'journal.line' && mayContain(event.text, assertion.matcher)
+}
+
+/** A text without a line break cannot span two outputs that each end with one. */
+function mayMatchOutput({ output }: CommandAssertion, text: string): boolean {
+  if (output === null) return false
+  if (typeof output === 'string' || !('contains' in output)) return true
+  return !text.endsWith('\n') || output.contains.includes('\n') || mayContain(text, output)
 }
 
 /** A regular expression is understood only as far as it is a choice between plain texts. */

@@ -1,0 +1,30 @@
+import { expect, test } from 'vitest'
+import { MAX_OUTPUT_LENGTH } from '../../../src/analysis/requests/outcome.ts'
+import { appendOutput, NO_OUTPUT } from '../../../src/harness/engine/assertions/window-output.ts'
+import type { TextMatcher } from '../../../src/harness/scenario/scenario.ts'
+
+const FILLER = 'x'.repeat(MAX_OUTPUT_LENGTH)
+
+test.each<[string, TextMatcher, string[], boolean]>([
+  ['a text that spans additions', { contains: 'PUT\n/a' }, ['P', 'UT\n', '', '/a\n'], true],
+  ['a text whose parts are apart', { contains: 'PUT\n/a' }, ['PUT\n', '/b\n', '/a\n'], false],
+  ['a text beyond the limit', { contains: 'DELETE' }, [FILLER, 'DELETE\n', 'PUT\n'], true],
+  ['a pattern in the latest addition', { matches: 'DEL.TE' }, [FILLER, 'DELETE\n', ''], true],
+  ['an exact text that more output follows', 'OK', ['OK\n', 'more\n'], false],
+  ['an exact text beyond the limit', 'OK', [FILLER, 'OK\n'], false],
+])('matches the output of a command against %s', (_, matcher, additions, isMatch) => {
+  const output = additions.reduce(
+    (earlier, more) => appendOutput(earlier, more, 'etcdctl', matcher),
+    NO_OUTPUT,
+  )
+
+  expect(output.isMatch).toBe(isMatch)
+})
+
+test('finds a character whose bytes arrive in two chunks of a body', () => {
+  const matcher = { contains: '€€' }
+  const first = appendOutput(NO_OUTPUT, 'a\xe2\x82\xac\xe2\x82', 'raw-request', matcher)
+
+  expect(first.isMatch).toBe(false)
+  expect(appendOutput(first, '\xac', 'raw-request', matcher).isMatch).toBe(true)
+})
