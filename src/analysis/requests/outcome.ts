@@ -208,17 +208,35 @@ export const readOutput = ({ action, text }: RequestOutcome): string =>
 export const decodeOutput = (kind: RequestAction['kind'], text: string): string =>
   kind === 'etcdctl' ? text : decodeUtf8(text)
 
+/** What an event does to the output or response body of a request. */
+export interface OutputChange {
+  readonly text: string
+  /** True if the text takes the place of the earlier output, as the error of a killed command does. */
+  readonly replaces?: boolean
+}
+
 /** Returns what an event adds to the output or response body, even if `text` has no room for it. */
-export function getAddedOutput(before: RequestOutcome | null, { event }: TraceRecord): string {
-  if (before === null || before.endedAt !== null) return ''
-  if (event.kind === 'etcdctl.output') return event.text
-  if (event.kind === 'client.chunk') return event.body
-  if (event.kind !== 'etcdctl.exited' && event.kind !== 'client.responded') return ''
-  // The last event repeats the beginning of the earlier output, up to a limit in bytes.
-  const all = event.kind === 'etcdctl.exited' ? event.output : event.body
-  let repeated = 0
-  while (repeated < before.text.length && all[repeated] === before.text[repeated]) repeated += 1
-  return all.slice(repeated)
+export function getOutputChange(
+  before: RequestOutcome | null,
+  { event }: TraceRecord,
+): OutputChange {
+  if (before === null || before.endedAt !== null) return { text: '' }
+  const endWith = (text: string): OutputChange =>
+    text.startsWith(before.text)
+      ? { text: text.slice(before.text.length) }
+      : { text, replaces: true }
+  switch (event.kind) {
+    case 'etcdctl.output':
+      return { text: event.text }
+    case 'client.chunk':
+      return { text: event.body }
+    case 'etcdctl.exited':
+      return endWith(event.output)
+    case 'client.responded':
+      return endWith(event.body)
+    default:
+      return { text: '' }
+  }
 }
 
 export const isSuccessStatus = (status: number): boolean => status >= 200 && status < 300

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { MAX_OUTPUT_LENGTH } from '../../../src/analysis/requests/outcome.ts'
 import { appendOutput, NO_OUTPUT } from '../../../src/harness/engine/assertions/window-output.ts'
 import type { TextMatcher } from '../../../src/harness/scenario/scenario.ts'
+import { runScenario, scenario } from '../../../src/index.ts'
 
 const FILLER = 'x'.repeat(MAX_OUTPUT_LENGTH)
 
@@ -27,4 +28,24 @@ test('finds a character whose bytes arrive in two chunks of a body', () => {
 
   expect(first.isMatch).toBe(false)
   expect(appendOutput(first, '\xac', 'raw-request', matcher).isMatch).toBe(true)
+})
+
+test('the error of a command whose machine loses power replaces its output, as in the report', () => {
+  const run = runScenario(
+    scenario({
+      cluster: 1,
+      steps: [
+        // This command prints a warning, and then waits for two seconds.
+        { at: '11s', etcdctl: { run: 'del a b', from: 'm1' }, as: 'del' },
+        { at: '12s', crash: 'm1' },
+      ],
+      expect: [
+        { at: '11.5s', response: 'del', output: { contains: 'Warning' } },
+        { at: '13s', response: 'del', output: { matches: '^Error: m1 was powered off' } },
+      ],
+      duration: '13s',
+    }),
+  )
+
+  expect(run.expectations.map(({ holds }) => holds)).toEqual([true, true])
 })

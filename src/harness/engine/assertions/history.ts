@@ -1,6 +1,6 @@
 import {
   advanceOutcome,
-  getAddedOutput,
+  getOutputChange,
   hasSucceeded,
   REQUEST_EVENT_KINDS,
   type RequestOutcome,
@@ -65,9 +65,15 @@ export function advanceHistory(
   if (requestIdOf(recorded) !== assertion.id) return history
   const request = advanceOutcome(history.request, recorded)
   if (request === null) return history
-  const more = recorded.t < from ? '' : getAddedOutput(history.request, recorded)
+  const { text, replaces } = getOutputChange(history.request, recorded)
+  const more = recorded.t < from ? '' : text
   const matcher = assertion.kind === 'command' ? assertion.output : assertion.body
-  const output = appendOutput(history.output, more, request.action.kind, matcher)
+  const output = appendOutput(
+    replaces ? NO_OUTPUT : history.output,
+    more,
+    request.action.kind,
+    matcher,
+  )
   const isMatch = (request.endedAt ?? from) >= from && matchesRequest(assertion, request, output)
   return { count: isMatch ? 1 : 0, lastMatch: null, request, output }
 }
