@@ -10,7 +10,9 @@ test.each<[string, TextMatcher, string[], boolean]>([
   ['a text that spans additions', { contains: 'PUT\n/a' }, ['P', 'UT\n', '', '/a\n'], true],
   ['a text whose parts are apart', { contains: 'PUT\n/a' }, ['PUT\n', '/b\n', '/a\n'], false],
   ['a text beyond the limit', { contains: 'DELETE' }, [FILLER, 'DELETE\n', 'PUT\n'], true],
-  ['a pattern in the latest addition', { matches: 'DEL.TE' }, [FILLER, 'DELETE\n', ''], true],
+  ['a pattern beyond the limit', { matches: 'DEL.TE' }, [FILLER, 'DELETE\n', 'PUT\n'], true],
+  ['a pattern that spans additions', { matches: 'a\\nb' }, [FILLER, 'a\n', 'b\n'], true],
+  ['a pattern whose parts are apart', { matches: 'xb' }, [FILLER, 'a\n', 'b\n'], false],
   ['an exact text that more output follows', 'OK', ['OK\n', 'more\n'], false],
   ['an exact text beyond the limit', 'OK', [FILLER, 'OK\n'], false],
 ])('matches the output of a command against %s', (_, matcher, additions, isMatch) => {

@@ -1,6 +1,7 @@
 import type { Overrun } from '../../../analysis/invariants/tolerance.ts'
 import { formatAction } from '../../../analysis/render/format-action.ts'
 import {
+  decodeOutput,
   hasFailed,
   isEmptyWatch,
   type RequestOutcome,
@@ -20,7 +21,6 @@ import type { Aliases, RunView } from '../run-view.ts'
 import type { History } from './history.ts'
 import { isFromSource, matchesValue } from './history.ts'
 import { matchesText, trimFinalNewline } from './text.ts'
-import { readWindowOutput } from './window-output.ts'
 
 type Of<K extends HistoryAssertion['kind']> = Extract<HistoryAssertion, { readonly kind: K }>
 
@@ -128,7 +128,7 @@ function observeRequest(
 ): Observation {
   if (request === null) return { actual: `"${assertion.id}" was not sent`, values: { sent: false } }
   const actual = describeRequest(request, view)
-  const text = readWindowOutput(request.action.kind, output)
+  const text = decodeOutput(request.action.kind, output.head)
   const received = formatRequestResult(request, text)
   const { status, exitCode, failure } = request
   if (failure !== null) return { actual, received, values: { failure } }
