@@ -142,9 +142,10 @@ export async function choose(page: Page, name: string): Promise<void> {
 
 /** Opens a file through the scenario menu. */
 export async function pickFile(page: Page, name: string, buffer: Buffer): Promise<void> {
-  if (!(await page.getByRole('dialog').isVisible())) await page.locator('.title button').click()
+  const button = page.getByRole('button', { name: 'Open a scenario or trace' })
+  if (!(await button.isVisible())) await page.locator('.title button').click()
   const chooser = page.waitForEvent('filechooser')
-  await page.getByRole('button', { name: 'Open a scenario or trace' }).press('Enter')
+  await button.press('Enter')
   await (await chooser).setFiles({ name, mimeType: 'text/plain', buffer })
 }
 
