@@ -8,6 +8,7 @@ import { lintDocument } from '../../../src/harness/scenario/lint-document.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { reduceUserData } from '../../../src/harness/scenario/reduce/reduce.ts'
 import { reduceScenarioFiles } from '../../../src/harness/scenario/reduce/scenario-text.ts'
+import { decodeDocument } from '../../../src/harness/scenario/serialize/companion-files.ts'
 import { serializeScenario } from '../../../src/harness/scenario/serialize/serialize.ts'
 import { type Run, runScenario } from '../../../src/index.ts'
 import { documentFromText, edit, formatDocument, remove } from '../../../src/search/document.ts'
@@ -156,6 +157,26 @@ test.each(
   expect(outputs.flatMap((one) => findSecrets(one))).toEqual([])
   expect(verdictOf(reduced)).toEqual(verdictOf(original))
   expect(listIssues(reduceUserData(userData))).toEqual(listIssues(userData))
+})
+
+const toUtf16 = (text: string) =>
+  decodeDocument(Buffer.from(`\ufeff${text}`, 'utf16le').toString('latin1'))
+
+test.each([
+  ['encoded in UTF-16', toUtf16(`${CLOUD}# ${WORD}\n`)],
+  ['encoded in UTF-16', toUtf16(withFile({ inline: WORD }))],
+  ['not valid UTF-8', `${WORD}\ncaf\udce9\n`],
+  ['not text', `PK\x03\x04${WORD}`],
+  ['byte order mark', `\ufeff#!/bin/sh\nlogin ${WORD}\n`],
+  ['but is " #!/bin/sh"', ` #!/bin/sh\nlogin ${WORD}\n`],
+  ['no-break space', CLOUD.replace('\n', `\nhostname:\u00a0${WORD}\n`)],
+])('a report says why a machine rejects its user-data: %s (%#)', (cause, userData) => {
+  const reduced = reduceUserData(userData)
+  const { settings } = runScenario(load(userData)).report()
+
+  expect(settings).toContainEqual({ subject: 'm1', text: expect.stringContaining(cause) })
+  expect(findSecrets(reduced.replaceAll('\0', ''))).toEqual([])
+  expect(reduceUserData(reduced)).toBe(reduced)
 })
 
 const withHelper = (lines: string) => butane(START, {}, `Type=oneshot\n${lines}`)

@@ -11,6 +11,7 @@ import type { GoYamlDocument, GoYamlNode, GoYamlScalarNode } from '../../../base
 import { parseGoYaml } from '../../../base/go/yaml-parse.ts'
 import { hasBinaryTag } from '../../../base/go/yaml-v1-scalar.ts'
 import { memoize } from '../../../base/memoize.ts'
+import { isUtf16 } from '../../../base/text/encoding.ts'
 import { REDACTED } from '../../../base/text/redact.ts'
 import { createSourceText } from '../../../base/text/source.ts'
 import { replaceScalars, type ScalarEdit } from '../../../base/text/yaml-edit.ts'
@@ -52,8 +53,9 @@ function keepLastLine(raw: string, reduced: string): string {
 
 function reduceOnce(raw: string): string {
   if (isGzip(raw)) return inGzip(inUtf8(reduceOnce))(raw)
-  const isConfig = isForIgnition(raw) || CLOUD_CONFIG.test(raw)
-  if (/^(#!|Content-Type:|MIME-Version:)/.test(raw) || !isConfig) return dropUnread(raw, new Set())
+  if (/^(#!|Content-Type:|MIME-Version:)/.test(raw)) return dropUnread(raw, new Set())
+  if (isUtf16(raw)) return REDACTED.replace(/./g, '$&\0')
+  if (!isForIgnition(raw) && !CLOUD_CONFIG.test(raw)) return dropRejected(raw)
   const reduced = reduceDocument(raw)
   if (reduced !== undefined) return reduced
   // The lines with a syntax error have no known meaning, but the others are reduced as usual.
@@ -67,6 +69,22 @@ function reduceOnce(raw: string): string {
     return line.slice(0, line.length - line.trimStart().length) + known
   })
   return lines.join('\n')
+}
+
+/** A character that an editor does not show: a mark, an unusual space, a control character or an invalid byte. */
+const INVISIBLE = /[\p{Cc}\p{Cf}\p{Cs}\p{Z}\ufffd](?<![ \t\r\n])/u
+
+/**
+ * Drops text that a machine cannot read as a config. Its indentation and its first invisible
+ * character stay, because they are the usual causes, which the linter then names.
+ */
+function dropRejected(text: string): string {
+  const invisible = INVISIBLE.exec(text)
+  const position = invisible === null ? -1 : text.slice(0, invisible.index).split('\n').length - 1
+  const lines = dropUnread(text, new Set())
+    .split('\n')
+    .map((line, at) => (at === position ? `${invisible?.[0]}${line}` : line))
+  return `${/^[ \t]*/.exec(text)?.[0]}${lines.join('\n')}`
 }
 
 const CLOUD_CONFIG =
@@ -178,6 +196,7 @@ class DocumentReducer {
     parent: Entries,
   ): string {
     const key = keys.at(-1) ?? ''
+    if (keys.length === 0 && INVISIBLE.test(text)) return dropRejected(text)
     const drop: Change = (one) => dropUnread(one, this.contents.names)
     const isContent = /^(contents?|inline)$/.test(key)
     if (key === 'source' && /^data:/i.test(text)) {
