@@ -14,6 +14,27 @@ duration: 5s`)
   expect(report.match(/grants lease \w+ for \w+/g)).toEqual([expect.stringMatching(/for 2s$/)])
 })
 
+test("systemd's lines do not displace the error of a container that fails to start", () => {
+  const report = printReport(`cluster:
+  size: 3
+  user-data: |
+    variant: fcos
+    version: 1.5.0
+    systemd:
+      units:
+        - name: kv.service
+          enabled: true
+          contents: |
+            [Service]
+            ExecStart=/usr/bin/podman run --rm --net=host -v /var/lib/etcd:/d:Z quay.io/coreos/etcd:v3.5.30 etcd --data-dir=/d
+            Restart=always
+            [Install]
+            WantedBy=multi-user.target
+duration: 5s`)
+
+  expect(report).toContain('statfs /var/lib/etcd: no such file or directory')
+})
+
 const TXN = { compare: [{ result: 1, target: 2, key: 'a' }] }
 
 test('the row of a request names the target of a comparison', () => {
