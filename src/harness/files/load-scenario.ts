@@ -102,7 +102,7 @@ function statFile(path: string, displayName: string, hintIfMissing = CLI_HINT): 
       code: 'FILE_IS_FOLDER',
       file: displayName,
       message: 'This is a directory.',
-      hint: 'Pass a scenario file. Only `etcdsim run` and `etcdsim fuzz` accept directories.',
+      hint: 'Pass a scenario file. Only the commands `run`, `fuzz` and `confirm` accept directories.',
     })
   }
   return stats
