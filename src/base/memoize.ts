@@ -15,6 +15,12 @@ export function memoizeLast<Input, Result>(
   }
 }
 
+/** Computes a value when it is first needed. */
+export function once<T>(compute: () => T): () => T {
+  let value: T | undefined
+  return () => (value ??= compute())
+}
+
 interface MemoizeOptions<Input> {
   /** The cache is emptied when it would exceed this size. Default: 64. */
   readonly maxEntries?: number

@@ -191,10 +191,12 @@ duration: 4h`
   expect(compareWithFullRun(parse(text))).toEqual({ hasSkipped: true })
 }, 120_000)
 
-test.each(['output: { contains: expired }', 'exit-code: 0'])(
-  'a keep-alive is skipped beside never: { %s }, which its end then breaks',
-  (assertion) => {
-    const text = `
+test.each([
+  'output: { contains: expired }',
+  'output: { matches: expired|revoked }',
+  'exit-code: 0',
+])('a keep-alive is skipped beside never: { %s }, which its end then breaks', (assertion) => {
+  const text = `
 cluster: 1
 steps:
   - { at: 11s, etcdctl: lease grant 30, as: lease }
@@ -203,6 +205,5 @@ steps:
 expect: [{ never: { response: kept, ${assertion} } }]
 duration: 42m`
 
-    expect(compareWithFullRun(parse(text))).toEqual({ hasSkipped: true })
-  },
-)
+  expect(compareWithFullRun(parse(text))).toEqual({ hasSkipped: true })
+})

@@ -3,6 +3,7 @@
 import { inspect, stripVTControlCharacters } from 'node:util'
 import * as fc from 'fast-check'
 import { errorMessage } from '../../base/errors.ts'
+import { once } from '../../base/memoize.ts'
 import { formatLiteral } from '../../base/text/format-literal.ts'
 import type { RunFailure } from '../../harness/engine/failure.ts'
 import { locateTroubleshootingPage } from '../../harness/files/package.ts'
@@ -16,7 +17,6 @@ import {
   falseSince,
   InvariantViolationError,
   isArgumentError,
-  once,
   RunFailedError,
   toError,
   VerdictError,

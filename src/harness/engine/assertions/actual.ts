@@ -128,7 +128,7 @@ function observeRequest(
 ): Observation {
   if (request === null) return { actual: `"${assertion.id}" was not sent`, values: { sent: false } }
   const actual = describeRequest(request, view)
-  const text = decodeOutput(request.action.kind, output.head)
+  const text = decodeOutput(request.action.kind, output.head + output.overflow)
   const received = formatRequestResult(request, text)
   const { status, exitCode, failure } = request
   if (failure !== null) return { actual, received, values: { failure } }
@@ -147,7 +147,7 @@ function observeRequest(
       : ['status', status, assertion.status, 'body']
   if (code === null && text === '') return { actual, received, values: { pending: true } }
   const isCodeWrong = expectedCode === null ? hasFailed(request) : code !== expectedCode
-  const isTextWrong = !output.isMatch
+  const isTextWrong = !output.isMatch()
   const values = {
     ...(isCodeWrong ? { [codeKey]: code } : {}),
     ...(isTextWrong ? { [textKey]: trimFinalNewline(text) } : {}),

@@ -6,7 +6,7 @@ import { findDiagnoses } from '../diagnoses/diagnoses.ts'
 import type { Aliases, RunView } from '../run-view.ts'
 import { type Observation, observeHistory } from './actual.ts'
 import { bindMachines } from './bind-machines.ts'
-import type { History } from './history.ts'
+import { type History, matchesRequest } from './history.ts'
 import { formatLinearizability } from './linearizable.ts'
 import { findOutageFailure } from './outage.ts'
 import { evaluateStateAssertion, isObservable, observeState, valueOn } from './state.ts'
@@ -23,10 +23,13 @@ export interface Evaluation {
 
 export function assertionHolds(
   assertion: Assertion,
-  { count }: History,
+  history: History,
   evaluation: Evaluation,
 ): boolean {
   const { timing } = evaluation
+  const { count } = history
+  if (assertion.kind === 'command' || assertion.kind === 'response')
+    return matchesRequest(assertion, history, timing.from ?? 0)
   if (assertion.kind === 'event' && assertion.count !== null) {
     // The count can grow by more than one between two evaluations. `never` therefore also fails if
     // the count has passed the forbidden value.

@@ -19,9 +19,8 @@ import { appendOutput, NO_OUTPUT, type WindowOutput } from './window-output.ts'
 /** The progress of one history assertion, after the events seen so far. */
 export interface History {
   /**
-   * The number of matching events in the window. For an assertion about a request, 1 if the
-   * request's outcome currently matches, and otherwise 0. For the absence of a key under `by`, 1
-   * once the key has been present in the window.
+   * The number of matching events in the window; 0 for an assertion about a request. For the
+   * absence of a key under `by`, 1 once the key has been present in the window.
    */
   readonly count: number
   /** The latest matching event. Null for an assertion about a request. */
@@ -74,8 +73,7 @@ export function advanceHistory(
     request.action.kind,
     matcher,
   )
-  const isMatch = (request.endedAt ?? from) >= from && matchesRequest(assertion, request, output)
-  return { count: isMatch ? 1 : 0, lastMatch: null, request, output }
+  return { ...history, request, output }
 }
 
 export function matchesEvent(
@@ -108,11 +106,16 @@ export function matchesValue(
   return matchesText(expected, result.value)
 }
 
-function matchesRequest(
+/**
+ * Returns true if the outcome of a request currently matches.
+ * @param from The start of the window.
+ */
+export function matchesRequest(
   assertion: CommandAssertion | ResponseAssertion,
-  request: RequestOutcome,
-  { head, isMatch }: WindowOutput,
+  { request, output: { head, isMatch } }: History,
+  from: SimTime,
 ): boolean {
+  if (request === null || (request.endedAt ?? from) < from) return false
   if (!matchesValue(assertion, request)) return false
   // A v2 `delete` of a missing key fails with 404, which is the outcome that `value: null` asserts.
   const isExpected = () => assertion.value !== undefined || hasSucceeded(request)
@@ -122,11 +125,11 @@ function matchesRequest(
     if (request.endedAt === null && head === '' && getLifetime(request.action) === 'finite') {
       return false
     }
-    return (exit === null || exit === request.exitCode) && isMatch
+    return (exit === null || exit === request.exitCode) && isMatch()
   }
   const { status, body, failure } = assertion
   if (failure !== null) return failure === request.failure
   if (status === null && body === null) return isExpected()
   if (request.status === null) return false
-  return (status === null || status === request.status) && isMatch
+  return (status === null || status === request.status) && isMatch()
 }

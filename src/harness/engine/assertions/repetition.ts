@@ -10,6 +10,7 @@ import { isHistoryAssertion } from '../../scenario/timing.ts'
 import type { Aliases } from '../run-view.ts'
 import { bindAlias } from './bind-machines.ts'
 import { canMatchKind, matchesEvent } from './history.ts'
+import { listSubstrings } from './text.ts'
 
 /** Returns false only if neither an event nor any repetition of it can change whether the assertion holds. */
 export function mayMatchRepetition(
@@ -34,8 +35,8 @@ export function mayMatchRepetition(
 /** A text without a line break cannot span two outputs that each end with one. */
 function mayMatchOutput({ output }: CommandAssertion, text: string): boolean {
   if (output === null) return false
-  if (typeof output === 'string' || !('contains' in output)) return true
-  return !text.endsWith('\n') || output.contains.includes('\n') || mayContain(text, output)
+  const maySpan = listSubstrings(output)?.some((one) => one.includes('\n')) ?? true
+  return maySpan || !text.endsWith('\n') || mayContain(text, output)
 }
 
 /** A regular expression is understood only as far as it is a choice between plain texts. */
