@@ -126,11 +126,15 @@ export function replaceScalars(
   return parts.join('') + changeRest(document.slice(copied))
 }
 
+/** A line break of YAML 1.1 other than LF and CRLF. */
+const OTHER_LINE_BREAK = /\r(?!\n|$)|[\x85\u2028\u2029]/
+
 function formatLike(written: string, text: string, value: string): string {
   const [header = '', ...lines] = written.split('\n')
   const [before, after] = [text.split('\n'), value.split('\n')]
   const isPrintable = !/(?![\t\n])[\p{Cc}\p{Cs}]/u.test(value)
-  if (header.startsWith('|') && before.length === after.length && isPrintable) {
+  const hasSameLines = before.length === after.length && !OTHER_LINE_BREAK.test(written)
+  if (header.startsWith('|') && hasSameLines && isPrintable) {
     const first = before.findIndex((line) => line !== '')
     const indent = ' '.repeat(
       (lines[first]?.replace(/\r$/, '').length ?? 0) - (before[first]?.length ?? 0),
@@ -144,5 +148,5 @@ function formatLike(written: string, text: string, value: string): string {
   }
   const isPlain = written === text && /^(0|[a-z][\w./-]*)$/i.test(value)
   const quoted = JSON.stringify(value).replace(/[\x7f-\x9f]/g, toEscape)
-  return (isPlain ? value : quoted) + '\n'.repeat(lines.length)
+  return (isPlain ? value : quoted) + written.replace(/[^\r\n]/g, '')
 }
