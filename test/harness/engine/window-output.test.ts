@@ -75,9 +75,30 @@ test.each([
       expect: [{ by: '14s', response: 'watch', output, event: { kind: 'raft.became-leader' } }],
       duration: '14s',
     }),
+    { retainEvents: 10 },
   )
 
   expect(run.expectations).toMatchObject([{ holds }])
+})
+
+test('a by on an event and a request holds from its first match if no fault follows', () => {
+  const run = runScenario(
+    scenario({
+      cluster: 1,
+      steps: [
+        { at: '3s', etcdctl: 'watch /a', as: 'watch' },
+        { at: '4s', etcdctl: 'put /a 1' },
+        { at: '5s', etcdctl: 'put /a 2' },
+      ],
+      expect: [
+        { by: '7s', response: 'watch', output: 'PUT\n/a\n1', event: { kind: 'kv.changed' } },
+      ],
+      duration: '7s',
+    }),
+  )
+
+  expect(run.expectations[0]?.holds).toBe(true)
+  expect(run.expectations[0]?.at).toBeLessThan(5_000_000)
 })
 
 test('the error of a command whose machine loses power replaces its output, as in the report', () => {
