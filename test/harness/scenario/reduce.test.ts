@@ -159,6 +159,32 @@ test.each(
   expect(listIssues(reduceUserData(userData))).toEqual(listIssues(userData))
 })
 
+const WITH_WORDS = butane(START, { '/a': `correct ${WORD} staple\n"${WORD}\n`, '/b': `a ${WORD}` })
+
+test.each(
+  Object.entries({
+    'CR as its line break': WITH_WORDS.replaceAll('\n', '\r'),
+    'CRLF that was converted twice': WITH_WORDS.replaceAll('\n', '\r\r\n'),
+    'a space before the first key': ` ${WITH_WORDS}`,
+    'a no-break space in the first line': WITH_WORDS.replace(' ', '\u00a0'),
+    'a tab before a line of a file': WITH_WORDS.replace(/ +correct/, '\tcorrect'),
+    'a line of a file that is indented too much': WITH_WORDS.replace('correct', ' correct'),
+    'a line of a file that is indented too little': WITH_WORDS.replace(/ "?(?=\w+\n +- path)/, ''),
+    'a byte of Latin-1 in a file': WITH_WORDS.replace('staple', 'Z\udcfcrich'),
+    'Ctrl-Z at its end': `${WITH_WORDS}\x1a`,
+    'appended UTF-16': WITH_WORDS + `key: ${WORD}\n`.replace(/./gs, '$&\0'),
+    'a colon in an unquoted value': WITH_WORDS.replace(`a ${WORD}`, `a: ${WORD}`),
+    'an invalid escape in a value': WITH_WORDS.replace(`a ${WORD}`, `"\\q" # ${WORD}`),
+  }),
+)('keeps the verdict, and no word of a file, of Butane with %s', (_, userData) => {
+  const [reduced, original] = runBoth(userData)
+  const text = reduceUserData(userData)
+
+  expect(findSecrets(text.replaceAll('\0', ''))).toEqual([])
+  expect(verdictOf(reduced)).toEqual(verdictOf(original))
+  expect(reduceUserData(text)).toBe(text)
+})
+
 const toUtf16 = (text: string) =>
   decodeDocument(Buffer.from(`\ufeff${text}`, 'utf16le').toString('latin1'))
 
@@ -169,7 +195,10 @@ test.each([
   ['not text', `PK\x03\x04${WORD}`],
   ['byte order mark', `\ufeff#!/bin/sh\nlogin ${WORD}\n`],
   ['but is " #!/bin/sh"', ` #!/bin/sh\nlogin ${WORD}\n`],
-  ['no-break space', CLOUD.replace('\n', `\nhostname:\u00a0${WORD}\n`)],
+  [
+    'no-break space',
+    CLOUD.replace('\n', `\nhostname:\u00a0a\nwrite_files:\n  - content: ${WORD}\n`),
+  ],
 ])('a report says why a machine rejects its user-data: %s (%#)', (cause, userData) => {
   const reduced = reduceUserData(userData)
   const { settings } = runScenario(load(userData)).report()

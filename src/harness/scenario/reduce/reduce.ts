@@ -3,7 +3,8 @@
 //
 // The result is in the same format, has the same line numbers, gives the same verdict, and is its own
 // reduction. This file finds the values in the document. `contents.ts` reduces files and units,
-// `mask.ts` has the rules for words, and `scenario-text.ts` covers copies of the user's own files.
+// `unparsed.ts` text with syntax errors, `mask.ts` has the rules for words, and `scenario-text.ts`
+// covers copies of the user's own files.
 
 import { isGzip } from '../../../base/go/gunzip.ts'
 import { cleanPath } from '../../../base/go/path.ts'
@@ -24,6 +25,7 @@ import { repairSyntax as repairCloudConfig } from '../../../machine/lint/lint.ts
 import { ContentReducer } from './contents.ts'
 import { type Change, inBase64, inDataUrl, inGzip, inUtf8 } from './encodings.ts'
 import { dropUnread, isEtcdSetting, isSecretName, maskCommand, maskSettings } from './mask.ts'
+import { dropComments, dropContents, dropRejected, INVISIBLE, maskLines } from './unparsed.ts'
 
 /**
  * A pass can remove the only use of a variable or a name, so passes repeat until nothing changes.
@@ -56,50 +58,64 @@ function reduceOnce(raw: string): string {
   if (/^(#!|Content-Type:|MIME-Version:)/.test(raw)) return dropUnread(raw, new Set())
   if (isUtf16(raw)) return REDACTED.replace(/./g, '$&\0')
   if (!isForIgnition(raw) && !CLOUD_CONFIG.test(raw)) return dropRejected(raw)
-  const reduced = reduceDocument(raw)
-  if (reduced !== undefined) return reduced
-  // The lines with a syntax error have no known meaning, but the others are reduced as usual.
-  const repair = isForIgnition(raw) ? repairButane : repairCloudConfig
-  const { text } = repair(createSourceText('', raw)).parsed
-  const [before, after] = [text, reduceDocument(text) ?? ''].map((one) => one.split('\n'))
-  const masked = maskLines(raw).split('\n')
-  const lines = raw.split('\n').map((line, at) => {
-    const known = before?.[at]?.trim() === line.trim() ? after?.[at]?.trimStart() : undefined
-    if (known === undefined || after?.length !== masked.length) return masked[at]
-    return line.slice(0, line.length - line.trimStart().length) + known
-  })
-  return lines.join('\n')
+  return reduceDocument(raw) ?? reduceInvalid(raw)
 }
 
-/** A character that an editor does not show: a mark, an unusual space, a control character or an invalid byte. */
-const INVISIBLE = /[\p{Cc}\p{Cf}\p{Cs}\p{Z}\ufffd](?<![ \t\r\n])/u
+const parse = (text: string) => parseGoYaml(text, isForIgnition(text) ? 'v3' : 'v1')
+
+/** Returns the line of the first syntax error, counted from 1, or undefined if there is none. */
+function findErrorLine(text: string): number | undefined {
+  const document = parse(text)
+  return document.kind === 'failed' ? ((document.at ?? document.context)?.line ?? 1) : undefined
+}
 
 /**
- * Drops text that a machine cannot read as a config. Its indentation and its first invisible
- * character stay, because they are the usual causes, which the linter then names.
+ * Reduces a config that has a syntax error. Removing text can remove the error too, and the machine
+ * would then boot. So this returns the first of several reductions that still fails, at the same
+ * line if possible.
  */
-function dropRejected(text: string): string {
-  const invisible = INVISIBLE.exec(text)
-  const position = invisible === null ? -1 : text.slice(0, invisible.index).split('\n').length - 1
-  const lines = dropUnread(text, new Set())
-    .split('\n')
-    .map((line, at) => (at === position ? `${invisible?.[0]}${line}` : line))
-  return `${/^[ \t]*/.exec(text)?.[0]}${lines.join('\n')}`
+function reduceInvalid(raw: string): string {
+  const errorLine = findErrorLine(raw)
+  const masked = maskLines(raw).split('\n')
+  const dropped = dropContents(masked.join('\n')).split('\n')
+  const known = reduceRepaired(raw)
+  const merged = raw.split('\n').map((line, at) => {
+    const isOfUnit = known !== undefined && UNIT_SYNTAX.test(line)
+    return known?.[at] ?? (isOfUnit ? masked[at] : dropped[at])
+  })
+  const withErrorFrom = (lines: readonly string[]) =>
+    merged.map((line, at) => (at + 1 === errorLine ? lines[at] : line))
+  const candidates = [merged, withErrorFrom(dropped), withErrorFrom(masked), dropped].map((lines) =>
+    lines.join('\n'),
+  )
+  return (
+    candidates.find((text) => findErrorLine(text) === errorLine) ??
+    candidates.find((text) => findErrorLine(text) !== undefined) ??
+    dropRejected(raw)
+  )
 }
+
+/** Returns the reduction of each line that the repair of a config leaves alone, or undefined if the repair fails. */
+function reduceRepaired(raw: string): readonly (string | undefined)[] | undefined {
+  const repair = isForIgnition(raw) ? repairButane : repairCloudConfig
+  const { text } = repair(createSourceText('', raw)).parsed
+  const document = parse(text)
+  if (document.kind === 'failed' || document.root?.kind === 'scalar') return undefined
+  const [lines, before] = [raw.split('\n'), text.split('\n')]
+  const after = reduceDocument(text)?.split('\n')
+  if (after?.length !== lines.length) return undefined
+  return lines.map((line, at) =>
+    before[at]?.trim() === line.trim()
+      ? line.slice(0, line.length - line.trimStart().length) + after[at]?.trimStart()
+      : undefined,
+  )
+}
+
+/** A section or a directive of a unit. */
+const UNIT_SYNTAX = /^\s*(\[\w+\]|[A-Z][a-z]\w*=)/
 
 const CLOUD_CONFIG =
   /^\W{0,9}cloud.?config|^\W?(coreos|units|etcd2?|write[-_]files|hostname|users|runcmd|bootcmd|packages|ssh[-_]authorized[-_]keys|ignitionVersion)"?:|^\{/im
-
-/** A comment, other than the header of a cloud-config. */
-const COMMENT = /(?<=^|\s)#(?!\s*cloud.?config\s*$).*/gim
-
-/** Keeps the characters for which a parser rejects a comment. */
-const dropComments = (text: string): string =>
-  text.replace(COMMENT, (comment) => `#${/[\p{Cc}\p{Cs}\ufffd](?<!\t)/u.exec(comment)?.[0] ?? ''}`)
-
-/** For text whose structure is not known. */
-const maskLines = (text: string): string =>
-  maskCommand(dropComments(text).replace(/(?<=data:[\w/;=+-]*,)[^\s"']+/g, REDACTED))
 
 /** The sections that the simulation reads. */
 const SECTION =
@@ -113,7 +129,7 @@ type Entries = readonly (readonly [key: string, value: GoYamlNode])[]
 
 /** Returns undefined if the text has a syntax error. */
 function reduceDocument(text: string): string | undefined {
-  const document = parseGoYaml(text, isForIgnition(text) ? 'v3' : 'v1')
+  const document = parse(text)
   if (document.kind === 'failed') return undefined
   const reducer = new DocumentReducer(document, new ContentReducer(text))
   if (document.root !== null) reducer.visit(document.root, [])
@@ -121,7 +137,7 @@ function reduceDocument(text: string): string | undefined {
   // A parser stops at the end of the first document.
   const end = edits.at(-1)?.to ?? 0
   const rest = text.slice(end)
-  return replaceScalars(text.slice(0, end), edits, dropComments) + maskLines(rest)
+  return replaceScalars(text.slice(0, end), edits, dropComments) + dropContents(maskLines(rest))
 }
 
 class DocumentReducer {
