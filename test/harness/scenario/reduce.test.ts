@@ -191,6 +191,9 @@ const toUtf16 = (text: string) =>
 test.each([
   ['encoded in UTF-16', toUtf16(`${CLOUD}# ${WORD}\n`)],
   ['encoded in UTF-16', toUtf16(withFile({ inline: WORD }))],
+  ['unknown escape character', `${CLOUD}write_files:\n  - content: "${WORD}\\d"\n`],
+  ['in string escape code', `{"ignition":{"version":"3.3.0"},\n"a":"data:,${WORD}\\d"}\n`],
+  ['line 10:', `${CLOUD}write_files:\n  - content: - x\n  - content: ${WORD}\n`],
   ['not valid UTF-8', `${WORD}\ncaf\udce9\n`],
   ['not text', `PK\x03\x04${WORD}`],
   ['byte order mark', `\ufeff#!/bin/sh\nlogin ${WORD}\n`],

@@ -63,10 +63,10 @@ function reduceOnce(raw: string): string {
 
 const parse = (text: string) => parseGoYaml(text, isForIgnition(text) ? 'v3' : 'v1')
 
-/** Returns the line of the first syntax error, counted from 1, or undefined if there is none. */
+/** Returns the line of the first syntax error, counted from 0, or undefined if there is none. */
 function findErrorLine(text: string): number | undefined {
   const document = parse(text)
-  return document.kind === 'failed' ? ((document.at ?? document.context)?.line ?? 1) : undefined
+  return document.kind === 'failed' ? ((document.at ?? document.context)?.line ?? 0) : undefined
 }
 
 /**
@@ -84,7 +84,7 @@ function reduceInvalid(raw: string): string {
     return known?.[at] ?? (isOfUnit ? masked[at] : dropped[at])
   })
   const withErrorFrom = (lines: readonly string[]) =>
-    merged.map((line, at) => (at + 1 === errorLine ? lines[at] : line))
+    merged.map((line, at) => (at === errorLine ? lines[at] : line))
   const candidates = [merged, withErrorFrom(dropped), withErrorFrom(masked), dropped].map((lines) =>
     lines.join('\n'),
   )

@@ -27,9 +27,15 @@ const COMMENT = /(?<=^|\s)#(?!\s*cloud.?config\s*$).*/gim
 export const dropComments = (text: string): string =>
   text.replace(COMMENT, (comment) => `#${/[\p{Cc}\p{Cs}\ufffd](?<!\t)/u.exec(comment)?.[0] ?? ''}`)
 
+/** The common escapes that are valid in a quoted string, other than that of a quote. */
+const VALID_ESCAPE = /\\(?:[\\/nrt]|u[\da-f]{4})/gi
+
+const dropData = (data: string): string =>
+  REDACTED + (/\\./.exec(data.replace(VALID_ESCAPE, ''))?.[0] ?? '')
+
 /** Masks each line as a command. */
 export const maskLines = (text: string): string =>
-  maskCommand(dropComments(text).replace(/(?<=data:[\w/;=+-]*,)[^\s"']+/g, REDACTED))
+  maskCommand(dropComments(text).replace(/(?<=data:[\w/;=+-]*,)[^\s"']+/g, dropData))
 
 /** The key of a file's or a unit's content, if a scalar follows it. */
 const CONTENT_KEY = /\b(?:inline|contents?):\s+(?=[^\s{#])/
@@ -54,13 +60,13 @@ export function dropContents(text: string): string {
 
 /** The parts of a line of content that decide whether it is valid YAML. */
 const SYNTAX = new RegExp(
-  String.raw`(^\s*(?:[|>][-+\d]*\s*#?$|[*&!%@\x60#])?|: |["'{}[\],]|${INVISIBLE.source})`,
+  String.raw`(^\s*(?:[|>][-+\d]*\s*#?$|[*&!%@\x60#])?|: |\\.|["'{}[\],]|${INVISIBLE.source})`,
   'u',
 )
 
 const dropValue = (text: string): string =>
   text
-    .replace(/\\[^"]/g, ' ')
+    .replace(VALID_ESCAPE, ' ')
     .split(SYNTAX)
     .map((part, at) => (at % 2 === 1 ? part : dropWords(part, new Set())))
     .join('')
