@@ -64,7 +64,7 @@ describe.each<
   ['certs.service', { kv: NEEDS_CERTS, certs: FETCH }, 'Supply the files', { kv: ETCD, '/a': 'a' }],
   ['ProtectSystem', HARDENED, 'Remove it', { kv: ETCD }],
   [
-    'ExecStartPre=/usr/bin/install -d /a',
+    'ExecStartPre=/usr/bin/install (1717)',
     { kv: `ExecStartPre=/usr/bin/install -d /a\n${ETCD}` },
     'Supply the files',
     { kv: ETCD },
@@ -212,13 +212,26 @@ describe.each<[string, Entries]>([
     expect(warnings[0]?.message).not.toContain('allow-skipped')
   })
 
-  test('is accepted if the scenario asserts that no cluster forms, but not by an absence', () => {
-    const input = { ...strictly(entries, [item]), 'allow-etcd-failure': true, strict: false }
+  test('is not accepted, whatever the scenario asserts, and gets no line to paste', () => {
+    for (const items of [[], [item]]) {
+      const input = { ...strictly(entries, items), 'allow-etcd-failure': true, strict: false }
+      const { failures } = run({ ...input, expect: [{ at: '6s', leader: 'none' }] })
 
-    expect(run({ ...input, expect: [{ at: '6s', leader: 'none' }] }).failures).toEqual([])
-    expect(run({ ...input, expect: [{ never: { 'exit-code': 1 } }] }).failures).toMatchObject([
-      { name: 'not-simulated' },
-    ])
+      expect(failures).toMatchObject([{ name: 'not-simulated' }])
+      expect(failures[0]?.hint).not.toContain("'allow-skipped': [")
+    }
+  })
+
+  test('is not accepted if only the other machines start etcd', () => {
+    const machines = [{ kv: ETCD }, entries].map((one, at) => ({
+      name: `m${at + 1}`,
+      'private-ipv4': `10.0.0.${at + 1}`,
+      'boot-at': '0s',
+      'user-data': cloudConfig(one),
+    }))
+    const { failures } = run({ machines, 'allow-skipped': [item], duration: '6s' })
+
+    expect(failures.at(-1)?.hint).toContain('No etcd has started on m2,')
   })
 })
 
@@ -229,7 +242,7 @@ test.each([
   ['ExecStartPre=/opt/a', { kv: `ExecStartPre=/opt/a\n${ETCD}` }],
   // A unit that names etcd's program may start it, and so is no item.
   [
-    'ExecStart=/opt/a /usr/bin/etcd',
+    'ExecStart=/opt/a (10d7)',
     { kv: AFTER_CERTS, certs: 'Type=oneshot\nExecStart=/opt/a /usr/bin/etcd' },
   ],
 ])("a program in the machine's image counts as installed once %s is accepted", (item, entries) => {
@@ -289,7 +302,7 @@ test("each shell command in etcd's unit is an item of its own", () => {
   const kv = `ExecStartPre=/bin/sh -c "touch /a"\nExecStartPre=/bin/sh -c "rm -r /var/lib/kv"\n${ETCD}`
 
   expect(subjectsOf(strictly({ kv }, ['ExecStartPre=/bin/sh -c touch /a']))).toEqual([
-    'ExecStartPre=/bin/sh -c rm -r /var/lib/kv',
+    'ExecStartPre=/bin/sh (4efb)',
   ])
 })
 
@@ -316,8 +329,8 @@ test("a program's item does not accept it with other arguments", () => {
 
   expect(subjectsOf(strictly(remove('/run/kv.pid'), [item]))).toEqual([])
   for (const accepted of [item, 'ExecStartPre=/usr/bin/rm'])
-    expect(subjectsOf(strictly(remove('/run/kv.pid /var/lib/kv'), [accepted]))).toContain(
-      `${item} /var/lib/kv`,
+    expect(subjectsOf(strictly(remove('/run/kv.pid /var/lib/kv'), [accepted]))).toContainEqual(
+      expect.stringMatching(/^ExecStartPre=\/usr\/bin\/rm \(/),
     )
 })
 

@@ -59,7 +59,7 @@ test.each([
   ['/bin/cp', { kv: ETCD, a: `ExecStart=/bin/cp /a ${UNITS}/kv.service.d/a.conf` }],
   ['docker in a.service', { kv: WITH_FILE, a: 'ExecStart=docker run --env-file /etc/kv.env a' }],
   ['docker in a.service', { kv: ETCD, a: 'ExecStart=docker run -v /var/lib/kv:/a a' }],
-  ['exec etcd in a.service', { kv: ETCD, a: "ExecStart=/bin/sh -c 'exec etcd'" }],
+  ['ExecStart=/bin/sh in a.service', { kv: ETCD, a: "ExecStart=/bin/sh -c 'exec etcd'" }],
   ['option -d', { kv: docker('-d --net=host -v /a:/data') }],
   [
     'in b.service',

@@ -1,5 +1,6 @@
 import { cleanPath } from '../../base/go/path.ts'
 import { goQuote } from '../../base/go/quote.ts'
+import { type Shown, showName, shown } from '../../base/text/shown.ts'
 import { CONTAINER_LINUX, isReadOnly } from '../image/image.ts'
 import { parentOf } from '../image/paths.ts'
 import type { CloudConfig, FileConfig } from './cloud-config.ts'
@@ -19,7 +20,7 @@ import {
 /** The effects of applying a cloud-config, in order. */
 export interface ApplyPlan extends UnitPlan {
   /** Log lines up to the first unit command, without timestamps. */
-  readonly log: readonly string[]
+  readonly log: readonly Shown[]
   readonly files: readonly ProvisionedFile[]
   readonly createdUsers: readonly string[]
   /** The files that only root can read. */
@@ -64,12 +65,13 @@ export function planApply(
     const mode = parseMode(permissions)
     const isRefused = isReadOnly(image, path)
     writeFile(output, { path, content, mode: isRefused ? undefined : mode })
-    if (isRefused) return stop(`open ${parentOf(path)}/cloudinit-temp: read-only file system`)
+    if (isRefused)
+      return stop(`open ${showName(parentOf(path))}/cloudinit-temp: read-only file system`)
     if (mode === undefined) {
       return stop(`Unable to parse file permissions "${permissions}" as integer`)
     }
     if ((mode & 0o4) === 0 && /^((root|0)(:(root|0))?)?$/.test(owner)) rootOnly.push(path)
-    log.push(`Wrote file ${path} to filesystem`)
+    log.push(shown`Wrote file ${showName(path)} to filesystem`)
   }
   planEnvironment(addresses, output)
   return { ...planUnits(config, output), log, files, createdUsers, rootOnly }
@@ -86,24 +88,24 @@ function planHostnameAndUsers(
   for (const [, name = ''] of (existingFiles.get(USERS_FILE) ?? '').matchAll(/^([^:\n]+):/gm))
     known.add(name)
   const created: string[] = []
-  if (config.hostname !== '') log.push(`Set hostname to ${config.hostname}`)
+  if (config.hostname !== '') log.push(shown`Set hostname to ${showName(config.hostname)}`)
   for (const { name, hasPassword, sshAuthorizedKeys } of config.users) {
     if (name === '') {
-      log.push("User object has no 'name' field, skipping")
+      log.push(shown`User object has no 'name' field, skipping`)
       continue
     }
     if (known.has(name)) {
-      log.push(`User '${name}' exists, ignoring creation-time fields`)
-      if (hasPassword) log.push(`Setting '${name}' user's password`)
+      log.push(shown`User '${showName(name)}' exists, ignoring creation-time fields`)
+      if (hasPassword) log.push(shown`Setting '${showName(name)}' user's password`)
     } else {
-      log.push(`Creating user '${name}'`)
+      log.push(shown`Creating user '${showName(name)}'`)
       created.push(name)
       known.add(name)
     }
     const count = sshAuthorizedKeys.length
-    if (count > 0) log.push(`Authorizing ${count} SSH keys for user '${name}'`)
+    if (count > 0) log.push(shown`Authorizing ${count} SSH keys for user '${showName(name)}'`)
   }
-  if (config.sshAuthorizedKeys.length > 0) log.push('Authorized SSH keys for core user')
+  if (config.sshAuthorizedKeys.length > 0) log.push(shown`Authorized SSH keys for core user`)
   return created
 }
 
@@ -192,7 +194,7 @@ function planEnvironment(addresses: Addresses, output: ApplyOutput): void {
   const old = currentFileContent(output, ENVIRONMENT_FILE) ?? ''
   const content = mergeVariables(old, new Map(known))
   if (content !== old) writeFile(output, { path: ENVIRONMENT_FILE, content, mode: DEFAULT_MODE })
-  output.log.push('Updated /etc/environment')
+  output.log.push(shown`Updated /etc/environment`)
 }
 
 /**

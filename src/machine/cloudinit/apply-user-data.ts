@@ -1,4 +1,6 @@
 import { goQuote } from '../../base/go/quote.ts'
+import { type Shown, shown, showQuoted } from '../../base/text/shown.ts'
+import type { JobResult } from '../systemd/state.ts'
 import { type ApplyPlan, planApply } from './apply-plan.ts'
 import { EMPTY_CLOUD_CONFIG, parseCloudConfig } from './cloud-config.ts'
 import { type Addresses, resolveAddresses, substituteAddresses } from './substitution.ts'
@@ -168,15 +170,12 @@ export function userDataReport(userData: string | null, validator: ValidatorVers
   return [...log, ...result.lines.map(formatReportLine)]
 }
 
-export function formatUnitCommandCall(command: PlannedCommand): string {
-  return `Calling unit command ${goQuote(command.command)} on ${goQuote(command.unit)}`
+export function formatUnitCommandCall(command: PlannedCommand): Shown {
+  return shown`Calling unit command ${showQuoted(command.command)} on ${showQuoted(command.unit)}`
 }
 
-/**
- * @param result - The systemd job result: done, failed, dependency, timeout, canceled or skipped.
- */
-export function formatUnitCommandResult(command: PlannedCommand, result: string): string {
-  return `Result of ${goQuote(command.command)} on ${goQuote(command.unit)}: ${result}`
+export function formatUnitCommandResult(command: PlannedCommand, result: JobResult): Shown {
+  return shown`Result of ${showQuoted(command.command)} on ${showQuoted(command.unit)}: ${result}`
 }
 
 interface ParsedUserData {
@@ -247,7 +246,7 @@ function resolveCommands(
     if (isSupported(command)) commands.push(command)
     else {
       unsupportedCommand = command
-      problem = `Unsupported systemd command ${goQuote(command.command)}`
+      problem = `Unsupported systemd command ${showQuoted(command.command)}`
       break
     }
   }

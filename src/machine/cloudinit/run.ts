@@ -10,6 +10,7 @@
 // helpful checks are in ../lint.
 
 import { formatRfc3339 } from '../../base/date.ts'
+import { notUserData, type Shown, showName, shown, showUpstream } from '../../base/text/shown.ts'
 import { unreachable } from '../../base/unreachable.ts'
 import type { InitSystem } from '../../sim/host/system.ts'
 import { reloadUnits } from '../systemd/dependencies.ts'
@@ -101,7 +102,7 @@ function fetch(
 ): number {
   const { unit, sources } = run
   const step = stepFetch(sources, stage, system.monotonic())
-  for (const line of step.log) log(run, line, system)
+  for (const line of step.log) log(run, showUpstream(line), system)
   run.stage = step.stage
   if (step.error !== undefined) {
     emit(system, { kind: 'datasource.failed', unit, reason: step.error })
@@ -115,8 +116,8 @@ function fetch(
 const emit = (system: InitSystem, event: ProvisioningEvent): void => system.emit(event)
 
 /** Writes a journal line with Go's log prefix, e.g. "2014/08/10 14:00:01 ". */
-function log({ position }: CloudinitRun, line: string, system: InitSystem): void {
-  system.logAs('coreos-cloudinit', `${logTime(system)} ${line}`, position)
+function log({ position }: CloudinitRun, line: Shown, system: InitSystem): void {
+  system.logAs('coreos-cloudinit', shown`${notUserData(logTime(system))} ${line}`, position)
 }
 
 const logTime = (system: InitSystem): string =>
@@ -140,7 +141,8 @@ function apply(run: CloudinitRun, fetched: FetchedStage, systemd: Supervisor): C
     validator: 'none',
   } as const
   const provisioned = applyUserData(input)
-  for (const line of provisioned.journal) system.logAs('coreos-cloudinit', line.text, run.position)
+  for (const line of provisioned.journal)
+    system.logAs('coreos-cloudinit', showUpstream(line.text), run.position)
   writeFiles(provisioned, systemd)
   system.emitTransient<ConfigFilesWritten>({
     kind: 'config.files-written',
@@ -158,7 +160,10 @@ function apply(run: CloudinitRun, fetched: FetchedStage, systemd: Supervisor): C
   if (provisioned.rejection === undefined) {
     const units = provisioned.commands.map((command) => command.unit)
     emit(system, { kind: 'config.applied', format: FORMATS[provisioned.outcome], units })
-  } else emit(system, { kind: 'config.rejected', ...provisioned.rejection })
+  } else {
+    const { line, message } = provisioned.rejection
+    emit(system, { kind: 'config.rejected', line, message: showUpstream(message) })
+  }
   const { commands, exitCode } = provisioned
   const next = { provisioned, commands, isCalled: false, code: Math.max(exitCode, code) }
   return { kind: 'commanding', ...next }
@@ -201,14 +206,14 @@ function runCommand(
   if (command === undefined) {
     if (unsupportedCommand !== undefined)
       log(run, formatUnitCommandCall(unsupportedCommand), system)
-    if (failure !== undefined) log(run, failure, system)
+    if (failure !== undefined) log(run, showUpstream(failure), system)
     return { kind: 'ended', code }
   }
   if (!isCalled) {
     log(run, formatUnitCommandCall(command), system)
     const problem = requestCommand(command, systemd)
     if (problem === undefined) return { ...stage, isCalled: true }
-    log(run, `Failed to apply cloud-config: ${problem}`, system)
+    log(run, shown`Failed to apply cloud-config: ${problem}`, system)
     return { kind: 'ended', code: 1 }
   }
   const { result = 'done' } = findUnit(systemd, command.unit) ?? {}
@@ -230,7 +235,7 @@ function requestCommand({ command, unit: name }: UnitCommand, systemd: Superviso
     case 'reload-or-try-restart':
       return unit && isUp(unit) ? requestJob(systemd, 'restart', name) : undefined
     case 'reload':
-      return `Job type reload is not applicable for unit ${name}.`
+      return shown`Job type reload is not applicable for unit ${showName(name)}.`
     default:
       return unreachable(command)
   }

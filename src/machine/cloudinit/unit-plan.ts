@@ -1,5 +1,5 @@
 import { cleanPath } from '../../base/go/path.ts'
-import { goQuote } from '../../base/go/quote.ts'
+import { showName, shown, showQuoted } from '../../base/text/shown.ts'
 import type { CloudConfig, UnitConfig } from './cloud-config.ts'
 import type { TypedStruct } from './decode.ts'
 import { DROP_IN_NAME, formatDropIn, optionsToEnvironment } from './drop-in.ts'
@@ -79,7 +79,7 @@ export function planUnits(config: CloudConfig, output: ApplyOutput): UnitPlan {
   for (const unit of [...config.units, ...generatedUnits(config)]) planUnit(planner, unit)
   if (planner.mustReload) planner.actions.push('daemon-reload')
   if (planner.mustRestartNetwork) {
-    planner.log.push('Restarting systemd-networkd', 'Restarted systemd-networkd (done)')
+    planner.log.push(shown`Restarting systemd-networkd`, shown`Restarted systemd-networkd (done)`)
     planner.actions.push('restart systemd-networkd.service')
   }
   for (const { unit, command } of planner.commands) {
@@ -129,7 +129,7 @@ function generatedUnit(name: string, parts: Partial<UnitConfig>): UnitConfig {
 function planUnit(planner: Planner, unit: UnitConfig): void {
   const { name } = unit
   if (name === '') {
-    planner.log.push('Skipping unit without name')
+    planner.log.push(shown`Skipping unit without name`)
     return
   }
   const isNetwork = /\.(network|netdev|link)$/.test(name)
@@ -144,17 +144,17 @@ function planUnit(planner: Planner, unit: UnitConfig): void {
 
 function planFiles(planner: Planner, unit: UnitConfig, path: string): void {
   if (unit.content !== '') {
-    planner.log.push(`Writing unit ${goQuote(unit.name)} to filesystem`)
+    planner.log.push(shown`Writing unit ${showQuoted(unit.name)} to filesystem`)
     writeFile(planner, { path, content: unit.content, mode: DEFAULT_MODE })
-    planner.log.push(`Wrote unit ${goQuote(unit.name)}`)
+    planner.log.push(shown`Wrote unit ${showQuoted(unit.name)}`)
     planner.mustReload = true
   }
   for (const dropIn of unit.dropIns) {
     if (dropIn.name === '' || dropIn.content === '') continue
-    planner.log.push(`Writing drop-in unit ${goQuote(dropIn.name)} to filesystem`)
+    planner.log.push(shown`Writing drop-in unit ${showQuoted(dropIn.name)} to filesystem`)
     const file = cleanPath(`${path}.d/${dropIn.name}`)
     writeFile(planner, { path: file, content: dropIn.content, mode: DEFAULT_MODE })
-    planner.log.push(`Wrote drop-in unit ${goQuote(dropIn.name)}`)
+    planner.log.push(shown`Wrote drop-in unit ${showQuoted(dropIn.name)}`)
     planner.mustReload = true
   }
 }
@@ -163,15 +163,15 @@ function planFiles(planner: Planner, unit: UnitConfig, path: string): void {
 function planMask(planner: Planner, unit: UnitConfig, path: string): void {
   const { log, files, actions, unmasked } = planner
   if (unit.mask) {
-    log.push(`Masking unit file ${goQuote(unit.name)}`)
+    log.push(shown`Masking unit file ${showQuoted(unit.name)}`)
     actions.push(`mask ${path}`)
     files.push({ path, content: '', mode: DEFAULT_MODE })
   } else if (unit.runtime) {
-    log.push(`Ensuring runtime unit file ${goQuote(unit.name)} is unmasked`)
+    log.push(shown`Ensuring runtime unit file ${showQuoted(unit.name)} is unmasked`)
     actions.push(`unmask ${path}`)
     unmasked.push(path)
     if (currentFileContent(planner, path))
-      log.push(`${path} is not null or empty, refusing to unmask`)
+      log.push(shown`${showName(path)} is not null or empty, refusing to unmask`)
     const last = files.findLast((file) => file.path === path)
     if (last?.content === '') files.splice(files.indexOf(last), 1)
   }
@@ -179,11 +179,11 @@ function planMask(planner: Planner, unit: UnitConfig, path: string): void {
 
 function planEnable(planner: Planner, unit: UnitConfig, isNetwork: boolean): void {
   if (isNetwork) {
-    planner.log.push(`Skipping enable for network-like unit ${goQuote(unit.name)}`)
+    planner.log.push(shown`Skipping enable for network-like unit ${showQuoted(unit.name)}`)
     return
   }
-  planner.log.push(`Enabling unit file ${goQuote(unit.name)}`)
+  planner.log.push(shown`Enabling unit file ${showQuoted(unit.name)}`)
   planner.actions.push(`enable ${unit.name} runtime=${unit.runtime}`)
   planner.enabled.push({ name: unit.name, folder: unit.runtime ? '/run' : '/etc' })
-  planner.log.push(`Enabled unit ${goQuote(unit.name)}`)
+  planner.log.push(shown`Enabled unit ${showQuoted(unit.name)}`)
 }

@@ -1,4 +1,4 @@
-import { goQuote } from '../../base/go/quote.ts'
+import { type Shown, shown, showQuoted } from '../../base/text/shown.ts'
 
 /** A file written by coreos-cloudinit. */
 export interface ProvisionedFile {
@@ -12,7 +12,7 @@ export interface ProvisionedFile {
 /** The log lines and files that a coreos-cloudinit run has produced so far. */
 export interface ApplyOutput {
   /** Log lines without timestamps. */
-  readonly log: string[]
+  readonly log: Shown[]
   readonly files: ProvisionedFile[]
   /** The files that existed before the run, by path. */
   readonly existingFiles: ReadonlyMap<string, string>
@@ -32,10 +32,10 @@ export function writeFile(
   { log, files }: ApplyOutput,
   { path, content, mode }: Omit<ProvisionedFile, 'mode'> & { readonly mode: number | undefined },
 ): void {
-  log.push(`Writing file to ${goQuote(path)}`)
+  log.push(shown`Writing file to ${showQuoted(path)}`)
   if (mode === undefined) return
   files.push({ path, content, mode })
-  log.push(`Wrote file to ${goQuote(path)}`)
+  log.push(shown`Wrote file to ${showQuoted(path)}`)
 }
 
 /** Returns the current content of a file, or undefined if it does not exist. */

@@ -10,6 +10,7 @@
 // ../lint.
 
 import { memoizeLast } from '../../base/memoize.ts'
+import { notUserData, type Shown, showName, shown, showUpstream } from '../../base/text/shown.ts'
 import { ms, seconds } from '../../base/time.ts'
 import type { InitSystem } from '../../sim/host/system.ts'
 import type { TypedStruct } from '../cloudinit/decode.ts'
@@ -65,10 +66,10 @@ export function runIgnition(
       inUs: Math.min(INITIAL_BACKOFF_US * 2 ** (attempt - 1), MAX_BACKOFF_US),
     }
   }
-  if (outcome === 'failed') return stopBoot(system, 'failed to fetch config')
+  if (outcome === 'failed') return stopBoot(system, shown`failed to fetch config`)
   const text = source?.userData ?? ''
   if (text === '') {
-    system.logAs(IGNITION, 'no config provided by user')
+    system.logAs(IGNITION, shown`no config provided by user`)
     return writeFiles([], systemd)
   }
   const loaded = loadIgnitionConfig(text)
@@ -76,15 +77,19 @@ export function runIgnition(
     const { report, line } = loaded
     for (const message of report) system.logAs(IGNITION, message)
     emit(system, { kind: 'config.rejected', line, message: report[0] ?? '' })
-    return stopBoot(system, 'config is not valid')
+    return stopBoot(system, shown`config is not valid`)
   }
   const { config, image, disputed, skippedKeys } = loaded
   const [error] = findWriteErrors(config, image)
   if (error !== undefined) {
-    const message = `error creating /sysroot${error.path}: ${error.problem}`
+    const message = shown`error creating /sysroot${showName(error.path)}: ${error.problem}`
     const line = text.split('\n').findIndex((entry) => entry.includes(error.path)) + 1
     emit(system, { kind: 'config.rejected', line, message })
-    return stopBoot(system, `failed to create files: failed to create files: ${message}`, 'files')
+    return stopBoot(
+      system,
+      shown`failed to create files: failed to create files: ${message}`,
+      'files',
+    )
   }
   const written = listBootFiles(config, image)
   const files = new Map(written.map(({ path, content }) => [path, content]))
@@ -118,18 +123,19 @@ function fetchConfig(
   const now = system.monotonic()
   const isAvailable = source.availableFromUs <= now
   if (fetch === null) return isAvailable ? 'found' : 'retry'
-  system.logAs(IGNITION, `GET ${fetch.url}: attempt #${attempt}`)
+  const url = notUserData(fetch.url)
+  system.logAs(IGNITION, shown`GET ${url}: attempt #${attempt}`)
   const status = fetch.recoversAtUs <= now ? 200 : isAvailable ? fetch.status : 'unreachable'
   if (status === 'unreachable') {
-    system.logAs(IGNITION, `GET error: Get "${fetch.url}": dial tcp: connect: no route to host`)
+    system.logAs(IGNITION, shown`GET error: Get "${url}": dial tcp: connect: no route to host`)
     return 'retry'
   }
-  system.logAs(IGNITION, `GET result: ${STATUS_TEXTS.get(status) ?? status}`)
+  system.logAs(IGNITION, shown`GET result: ${notUserData(STATUS_TEXTS.get(status) ?? `${status}`)}`)
   if (status >= 500) return 'retry'
   return status === 200 || (status === 404 && fetch.mayBeMissing) ? 'found' : 'failed'
 }
 
-const STATUS_TEXTS: ReadonlyMap<number, string> = new Map([
+const STATUS_TEXTS = new Map<number, string>([
   [200, 'OK'],
   [403, 'Forbidden'],
   [404, 'Not Found'],
@@ -146,12 +152,12 @@ function writeFiles(written: readonly IgnitionFile[], systemd: Supervisor): Agen
   for (const { path, content } of written) files.set(path, content)
   const own = written.filter(({ path }) => path !== imageOf(files).releaseFile)
   for (const { path } of own)
-    system.logAs(IGNITION, `files: op: [finished] writing file "/sysroot${path}"`)
+    system.logAs(IGNITION, shown`files: op: [finished] writing file "/sysroot${showName(path)}"`)
   const units = presetUnits(files)
   for (const unit of units) enableUnit(unit, '/etc', files, specifiers)
   system.disk.replace('files', { entries: [...files] })
   system.disk.flush()
-  system.logAs(IGNITION, 'Ignition finished successfully')
+  system.logAs(IGNITION, shown`Ignition finished successfully`)
   emit(system, {
     kind: 'config.applied',
     format: own.length === 0 ? 'none' : 'ignition',
@@ -167,10 +173,14 @@ export function presetUnits(files: ReadonlyMap<string, string>): readonly string
   return lines.map(([, name = '', suffix = '', instance = '']) => name + instance + suffix).sort()
 }
 
-function stopBoot(system: InitSystem, reason: string, stage = 'fetch'): AgentStep {
-  system.logAs(IGNITION, `Ignition failed: ${reason}`)
-  system.logAs('systemd', `Failed to start Ignition (${stage}).`)
-  system.logAs('systemd', 'Reached target Emergency Mode.')
+function stopBoot(
+  system: InitSystem,
+  reason: Shown,
+  stage: 'fetch' | 'files' = 'fetch',
+): AgentStep {
+  system.logAs(IGNITION, shown`Ignition failed: ${reason}`)
+  system.logAs('systemd', shown`Failed to start Ignition (${stage}).`)
+  system.logAs('systemd', shown`Reached target Emergency Mode.`)
   return { kind: 'ended', code: 1 }
 }
 
@@ -185,7 +195,7 @@ type IgnitionConfig =
   | {
       readonly kind: 'rejected'
       /** The error lines from Ignition or Butane. Never empty. */
-      readonly report: readonly string[]
+      readonly report: readonly Shown[]
       /** 1-based line of the first error; 0 if unknown. */
       readonly line: number
     }
@@ -210,7 +220,11 @@ function loadJsonConfig(text: string): IgnitionConfig {
   const hasErrors = parsed.kind === 'failed' || parsed.entries.some(({ kind }) => kind === 'error')
   if (!hasErrors) return accept(parsed, parsed.entries, chooseImage(parsed.config, parsed.version))
   const report = formatIgnitionReport(text, parsed).filter((line) => line.startsWith('error'))
-  return { kind: 'rejected', report, line: parseLineNumber(report[0] ?? '') }
+  return {
+    kind: 'rejected',
+    report: report.map(showUpstream),
+    line: parseLineNumber(report[0] ?? ''),
+  }
 }
 
 /**
@@ -227,7 +241,7 @@ const loadButaneConfig = memoizeLast((text: string): IgnitionConfig => {
   const at =
     document === undefined || first === undefined ? undefined : locateEntry(document, first)
   const line = at === undefined ? parseLineNumber(result.problem) : at.line + 1
-  return { kind: 'rejected', report: [...report, result.problem], line }
+  return { kind: 'rejected', report: [...report, result.problem].map(showUpstream), line }
 })
 
 const parseLineNumber = (problem: string): number => Number(/line (\d+)/.exec(problem)?.[1] ?? 0)

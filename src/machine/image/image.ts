@@ -11,7 +11,7 @@ import { CONTAINER_LINUX_UNITS, FEDORA_COREOS_UNITS, FLATCAR_UNITS } from './sto
 export type Files = ReadonlyMap<string, string>
 
 export interface Image {
-  readonly name: string
+  readonly name: 'Flatcar' | 'Container Linux' | 'Fedora CoreOS'
   /** The file by whose presence `imageOf` knows the image. */
   readonly releaseFile: string
   /** Unit files by path. */

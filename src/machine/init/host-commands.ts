@@ -5,6 +5,7 @@
 // Source: Docker 28 and Podman 4.3, their messages and references.
 
 import { cleanPath } from '../../base/go/path.ts'
+import { type Shown, showName, shown } from '../../base/text/shown.ts'
 import type { Disk } from '../../sim/host/disk.ts'
 import {
   type Container,
@@ -74,8 +75,7 @@ export const findRuntime = (
 
 const NO_DAEMON: CommandError = {
   code: 125,
-  message:
-    'docker: Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?',
+  message: shown`docker: Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?`,
 }
 
 /** See `Supervisor.cleanUp`. As in systemd, a command that fails ends its list. */
@@ -120,7 +120,7 @@ function addDirectory(path: string, disk: Disk): void {
 /** Source: GNU coreutils 9.1, mkdir. */
 function makeDirectories(args: readonly string[], host: Host): CommandError | undefined {
   const makesParents = args.some((arg) => /^(-[vZ]*p|--p)/.test(arg))
-  const findProblem = (path: string): string | undefined => {
+  const findProblem = (path: string) => {
     const exists = pathExists(path, host)
     if (exists === false && isReadOnly(imageOf(host.files), path)) return 'Read-only file system'
     if (makesParents) return undefined
@@ -132,7 +132,9 @@ function makeDirectories(args: readonly string[], host: Host): CommandError | un
     .flatMap((path) => {
       const problem = findProblem(path)
       if (problem === undefined) addDirectory(path, host.disk)
-      return problem === undefined ? [] : `mkdir: cannot create directory '${path}': ${problem}`
+      return problem === undefined
+        ? []
+        : shown`mkdir: cannot create directory '${showName(path)}': ${problem}`
     })
   return errors[0] === undefined ? undefined : { code: 1, message: errors[0] }
 }
@@ -154,7 +156,7 @@ function createContainer(
       !readHostState(disk).directories.includes(path) &&
       !mayChangePath(path, unit, files)
     const error = isMissing
-      ? runtimeError(runtime, `open ${path}: no such file or directory`)
+      ? runtimeError(runtime, shown`open ${showName(path)}: no such file or directory`)
       : checkEnvironmentFile(runtime, path, files.get(path) ?? '')
     if (error !== undefined) return error
   }
@@ -164,8 +166,8 @@ function createContainer(
     if (!source.startsWith('/') || pathExists(source, host) !== false) continue
     const problem =
       runtime === 'podman'
-        ? `statfs ${source}: no such file or directory`
-        : `${FROM_DAEMON}invalid mount config for type "bind": bind source path does not exist: ${source}`
+        ? shown`statfs ${showName(source)}: no such file or directory`
+        : shown`${FROM_DAEMON}invalid mount config for type "bind": bind source path does not exist: ${showName(source)}`
     if (runtime === 'docker' && createsSource) addDirectory(source, disk)
     else if (!isNamedByScript(source, files)) return runtimeError(runtime, problem)
   }
@@ -177,8 +179,8 @@ function createContainer(
   if (isTaken && !mayChangeContainer(name, host)) {
     const problem =
       runtime === 'docker'
-        ? `${FROM_DAEMON}Conflict. The container name "/${name}" is already in use`
-        : `creating container storage: the container name "${name}" is already in use`
+        ? shown`${FROM_DAEMON}Conflict. The container name "/${showName(name)}" is already in use`
+        : shown`creating container storage: the container name "${showName(name)}" is already in use`
     return runtimeError(runtime, problem)
   }
   const isDetached = isOn(options, '-d', '--detach')
@@ -235,17 +237,20 @@ function controlContainers(
   const errors = [...names, ...(isForAll ? own : byId).map(({ name }) => name)].flatMap((name) => {
     const container = own.find((one) => one.name === name)
     const isSame = (one: Container) => one.runtime === runtime && one.name === name
-    const findProblem = (): string | undefined => {
+    const findProblem = (): Shown | undefined => {
       if (container === undefined) {
         if (isForced || (runtime === 'podman' && verb !== 'start' && hasSwitch('i', 'ignore')))
           return undefined
         return runtime === 'docker'
-          ? `No such container: ${name}`
-          : `no container with name or ID "${name}" found: no such container`
+          ? shown`No such container: ${showName(name)}`
+          : shown`no container with name or ID "${showName(name)}" found: no such container`
       }
-      if (verb === 'kill' && !container.isRunning) return `container ${name} is not running`
+      if (verb === 'kill' && !container.isRunning)
+        return shown`container ${showName(name)} is not running`
       const isBusy = verb === 'rm' && container.isRunning && !isForced
-      return isBusy ? `cannot remove container ${name}: container is running` : undefined
+      return isBusy
+        ? shown`cannot remove container ${showName(name)}: container is running`
+        : undefined
     }
     const problem = findProblem()
     if (problem !== undefined && !mayChangeContainer(name, host)) return problem
@@ -261,6 +266,6 @@ function controlContainers(
   })
   if (errors[0] === undefined) return undefined
   return runtime === 'docker'
-    ? { code: 1, message: `${FROM_DAEMON}${errors[0]}` }
-    : { code: verb === 'rm' ? 1 : 125, message: `Error: ${errors[0]}` }
+    ? { code: 1, message: shown`${FROM_DAEMON}${errors[0]}` }
+    : { code: verb === 'rm' ? 1 : 125, message: shown`Error: ${errors[0]}` }
 }

@@ -1,3 +1,4 @@
+import { notUserData, shown } from '../../base/text/shown.ts'
 import { type Micros, seconds } from '../../base/time.ts'
 import type { UserDataSource } from '../cloudinit/user-data-source.ts'
 import { imageOf } from '../image/image.ts'
@@ -32,13 +33,14 @@ export function stepMetadataAgent(
 ): AgentStep {
   const { program, attempt } = run
   const url = source?.metaDataFetch?.url
-  if (url !== undefined) system.logAs(program, `Fetching ${url}: Attempt #${attempt}`)
+  if (url !== undefined)
+    system.logAs(program, shown`Fetching ${notUserData(url)}: Attempt #${attempt}`)
   const outcome = source === undefined ? 'found' : fetchMetadata(source, system.monotonic())
   if (outcome === 'failed') {
     run.attempt += 1
     if (attempt <= MAX_RETRIES)
       return { kind: 'pause', inUs: BACKOFFS_US[attempt - 1] ?? BACKOFFS_US[3] }
-    system.logAs(program, `maximum number of retries (${MAX_RETRIES}) reached`)
+    system.logAs(program, shown`maximum number of retries (${MAX_RETRIES}) reached`)
     return { kind: 'ended', code: 1 }
   }
   const hasMetadata = outcome === 'found' && source !== undefined
@@ -56,7 +58,7 @@ export function stepMetadataAgent(
       [...files].some(([path, text]) => !metadata.files.includes(path) && text.includes(suffix)),
   )
   if (content === undefined) {
-    system.logAs(program, 'unknown provider')
+    system.logAs(program, shown`unknown provider`)
     return { kind: 'ended', code: 1 }
   }
   for (const path of metadata.files) files.set(path, content)

@@ -2,6 +2,7 @@
 // permissions of its user, the programs and units of the image, and settings that are not read.
 
 import { readSetting } from '../../base/text/flag-variable.ts'
+import { showName, shown } from '../../base/text/shown.ts'
 import type { ConfigFilesWritten } from '../cloudinit/event.ts'
 import { isForIgnition } from '../cloudinit/user-data.ts'
 import { mayHaveOtherUnits } from '../ignition/image.ts'
@@ -89,8 +90,8 @@ function examinePermissions(
       ...dataDirs.filter((path) => !isIn(path, own)),
       ...read.filter((path) => isIn(path, rootOnly) && !isIn(path, pathsOf(changed))),
     ].map((path) => ({
-      item: path,
-      what: `the access of the user ${user} to ${path}`,
+      item: showName(path),
+      what: shown`the access of the user ${showName(user)} to ${showName(path)}`,
       fix: 'Make that user its owner, in its entry of the user-data or with chown',
     }))
   })
@@ -111,16 +112,16 @@ function examineRuntime(
     // Flatcar reads the formats of Container Linux too, so these do not show the image.
     if (!image.runtimes.includes(runtime) && image !== CONTAINER_LINUX) {
       if (files.get('/etc/flatcar/enabled-sysext.conf')?.split(/\s+/).includes(runtime)) return []
-      const what = `${runtime}, which ${image.name} does not ship,`
-      return [{ item: runtime, what, fix: `Use ${image.runtimes.join(' or ')}` }]
+      const what = shown`${showName(runtime)}, which ${image.name} does not ship,`
+      return [{ item: showName(runtime), what, fix: `Use ${image.runtimes.join(' or ')}` }]
     }
     const parts = [
       ...['docker.socket', 'containerd.service'].filter((name) => isMasked(name, files)),
       ...omitted.filter((path) => /^\/etc\/extensions\/(docker|containerd)/.test(path)),
     ]
-    return (runtime === 'docker' ? parts : []).map((item) => ({
+    return (runtime === 'docker' ? parts : []).map(showName).map((item) => ({
       item,
-      what: `the effect on Docker of changing ${item}`,
+      what: shown`the effect on Docker of changing ${item}`,
       fix: 'Leave it as the image has it',
     }))
   })
@@ -149,10 +150,12 @@ function examineRequirements(
   return [...earlier, ...related.flatMap(({ requires }) => requires)]
     .filter((name) => loadUnit(name, files, SPECIFIERS) === undefined && !isAbsent(name))
     .filter((name) => machine.omitted.every((path) => !path.endsWith(`/system/${name}`)))
+    .map(showName)
     .map((item) => ({
       item,
-      what: `the service ${item}, which ${image.name} is not known to have,`,
+      what: shown`the service ${item}, which ${image.name} is not known to have,`,
       fix: 'Correct its name or define it. Accept it only if your machines have it',
+      isAwaited: true,
     }))
 }
 
@@ -180,9 +183,10 @@ function examineVolumes(
     )
     .flatMap(({ source = '' }) => (source.startsWith('/') && !isKnown(source) ? source : []))
     .filter((path) => isNamedByScript(path, files) && !mayChangePath(path, unit, files))
+    .map(showName)
     .map((item) => ({
       item,
-      what: `that a script creates ${item}, which ${unit.name} mounts,`,
+      what: shown`that a script creates ${item}, which ${unit.name} mounts,`,
       fix: 'Create it in the user-data, or with mkdir -p',
     }))
 }
@@ -192,9 +196,10 @@ function examineSpecifiers(unit: UnitDefinition, files: Files): readonly Omissio
     .filter(({ key }) => /^(ExecStart$|Environment)/.test(key))
     .flatMap(({ value }) => [...value.matchAll(/%(.)/g)])
     .filter(([, letter = '']) => EMPTY_SPECIFIERS.includes(letter))
-    .map(([item]) => ({
+    .map(([specifier]) => showName(specifier))
+    .map((item) => ({
       item,
-      what: `the specifier ${item} in ${unit.name}`,
+      what: shown`the specifier ${item} in ${unit.name}`,
       fix: 'Write its value',
     }))
 }

@@ -9,7 +9,7 @@ import type { UnitDefinition } from '../systemd/unit.ts'
 import { parseTimeSpan } from '../systemd/words.ts'
 import { type EtcdCommand, toEtcdCommand } from './etcd-command.ts'
 import { applyCommand, findRuntime } from './host-commands.ts'
-import { itemOfCommand } from './omission.ts'
+import { itemOfProgram } from './omission.ts'
 import { loadUnits } from './setup.ts'
 import { STUB_PROGRAM, type StubOptions } from './stub-program.ts'
 import { mayChangePath } from './unit-commands.ts'
@@ -70,9 +70,7 @@ export function startProgram(
   // A program that the scenario accepts may be part of the machine's image.
   const items = [
     ...(isPreCommand ? [] : [unit.name]),
-    ...['ExecStart', 'ExecStartPre'].map((key) =>
-      itemOfCommand(key, { path: command.path, args: [] }),
-    ),
+    ...['ExecStart', 'ExecStartPre'].map((key) => itemOfProgram(key, command.path)),
   ]
   const exists =
     executableExists(command.path, files) || items.some((one) => system.allowsSkipped(one))
@@ -132,7 +130,7 @@ function decideStubExit({ program, args }: Command, type: string): StubOptions['
  * whose directory is mentioned elsewhere in the config, since another command may have downloaded
  * it.
  */
-function executableExists(path: string, files: ReadonlyMap<string, string>): boolean {
+export function executableExists(path: string, files: ReadonlyMap<string, string>): boolean {
   if (!path.startsWith('/') || /^\/(usr|bin|sbin|lib)\//.test(path) || files.has(path)) return true
   const directory = path.slice(0, path.lastIndexOf('/') + 1)
   return [...files.values()].join('\n').split(directory).length > 2

@@ -1,17 +1,18 @@
 /** Our code, message and hint for each message that Butane or Ignition reports about a value. */
 
-import type { Issue } from '../../base/errors.ts'
 import { capitalize } from '../../base/text/capitalize.ts'
+import { notUserData, type Shown } from '../../base/text/shown.ts'
+import type { LintText } from './issues.ts'
 
 /**
  * Maps a Butane or Ignition message to our code, message and hint. The code has no format prefix.
  */
-export function describeButaneReport(report: string): Pick<Issue, 'code' | 'message' | 'hint'> {
+export function describeButaneReport(report: Shown): LintText {
   const mapping = REPORT_MAPPINGS.find(({ pattern }) => pattern.test(report))
   return {
     code: mapping?.code ?? 'INVALID_CONFIG',
-    message: mapping?.message ?? `${capitalize(report).replace(/\.$/, '')}.`,
-    hint: mapping?.hint ?? 'Correct the value, or remove the key.',
+    message: (mapping?.message ?? `${capitalize(report).replace(/\.$/, '')}.`) as Shown,
+    hint: notUserData(mapping?.hint ?? 'Correct the value, or remove the key.'),
   }
 }
 

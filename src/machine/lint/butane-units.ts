@@ -1,3 +1,4 @@
+import { showName, showSetting } from '../../base/text/shown.ts'
 import { stringField, structField, structListField, type TypedStruct } from '../cloudinit/decode.ts'
 import type { ButanePath } from '../ignition/butane-report.ts'
 import { isEnabled, listOmissions, rootPath, UNIT_DIRECTORY } from '../ignition/files.ts'
@@ -35,7 +36,10 @@ export function lintButaneUnits(
     const definition = isComplete ? loadUnit(name, files, SPECIFIERS) : undefined
     const issues = unitContents(unit, path).flatMap(({ text, at }) => lintUnitContent(text, at))
     if (isComplete && definition === undefined && isEnabled(unit) && !isWritten(name)) {
-      const text = lintWarning('UNIT_MISSING', { unit: name, image: image.name })
+      const text = lintWarning('UNIT_MISSING', {
+        unit: showName(name),
+        image: image.name,
+      })
       return [...issues, { path, line: undefined, text }]
     }
     return [...issues, ...(definition === undefined ? [] : lintMergedUnit(definition, path))]
@@ -62,7 +66,11 @@ function lintStorage(config: TypedStruct, image: Image): readonly UnitIssue[] {
   const lost = listNodes(config, 'files').flatMap(({ path, at }) => {
     const parent = findVolatileParent(path)
     if (parent === undefined) return []
-    return { path: at, line: undefined, text: lintWarning('VOLATILE_FILE', { path, parent }) }
+    return {
+      path: at,
+      line: undefined,
+      text: lintWarning('VOLATILE_FILE', { path: showName(path), parent: showName(parent) }),
+    }
   })
   return [...errors, ...lost]
 }
@@ -113,7 +121,7 @@ export function lintUnitContent(text: string, path: ButanePath): readonly UnitIs
       {
         path,
         line: at + 1,
-        text: lintWarning('TOKEN_PLACEHOLDER', { value: found }),
+        text: lintWarning('TOKEN_PLACEHOLDER', { value: showSetting(found) }),
       },
     ]
   })

@@ -2,14 +2,15 @@
 // see each command as systemd expands it, and then look for the line on which a setting is written.
 
 import { flagOfArgument, flagOfVariable, variableOf } from '../../base/text/flag-variable.ts'
-import type { IssueText } from '../../base/text/source.ts'
+import { notUserData, showName } from '../../base/text/shown.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
 import { type EtcdVersion, hasV3Api } from '../../base/version.ts'
 import type { EtcdCommand } from '../init/etcd-command.ts'
 import { listUnitEtcds, loadUnits } from '../init/setup.ts'
 import { listConfiguredUnits, listUnitFiles, type UnitDefinition } from '../systemd/unit.ts'
 import { parseUnitFile } from '../systemd/unit-file.ts'
-import { lintWarning } from './messages.ts'
+import type { LintText } from './issues.ts'
+import { lintWarning, ownText } from './messages.ts'
 
 /** The flags that an etcd may have. Names have no leading dashes. */
 export interface KnownFlags {
@@ -45,7 +46,7 @@ interface FileLine {
 type Files = ReadonlyMap<string, string>
 
 /** An issue, and the pattern of the line that causes it. */
-type Finding = readonly [text: IssueText, pattern: RegExp]
+type Finding = readonly [text: LintText, pattern: RegExp]
 
 /**
  * Reports unknown flags, and variables that etcd ignores or rejects. A setting that is not written out in any of the
@@ -56,7 +57,7 @@ type Finding = readonly [text: IssueText, pattern: RegExp]
 export function lintEtcdCommands(
   files: Files,
   options: EtcdLintOptions,
-): readonly (FileLine & { readonly text: IssueText })[] {
+): readonly (FileLine & { readonly text: LintText })[] {
   const anyVersion = options.findFlags?.(undefined)
   if (anyVersion === undefined) return []
   return loadUnits(listConfiguredUnits(files), files).flatMap((unit) =>
@@ -118,10 +119,10 @@ function findUnknownFlags(
   }
   return [...unknown].map((name) => [
     lintWarning('UNKNOWN_FLAG', {
-      flag: `--${name}`,
-      version: flags.version,
-      suggestion: findClosestName(name, flags.names) ?? null,
-      versions: flags.describeVersions(name) ?? null,
+      flag: showName(`--${name}`),
+      version: ownText(flags.version),
+      suggestion: ownText(findClosestName(name, flags.names)),
+      versions: ownText(flags.describeVersions(name)),
       isWrapper: executable === 'etcd-wrapper',
     }),
     matchFlag(name),
@@ -136,7 +137,11 @@ function findShadowedVariables(command: EtcdCommand, options: EtcdLintOptions): 
   const version = command.etcdVersion ?? options.etcdVersion
   if (version === undefined || !hasV3Api(version) || command.launcher !== undefined) return []
   return (options.findConflicts?.(command, version) ?? []).map((name) => [
-    lintWarning('IGNORED_VARIABLE', { variable: variableOf(name), version, flag: `--${name}` }),
+    lintWarning('IGNORED_VARIABLE', {
+      variable: showName(variableOf(name)),
+      version,
+      flag: showName(`--${name}`),
+    }),
     matchFlag(name),
   ])
 }
@@ -156,7 +161,12 @@ function findIgnoredVariables(
     if (version === null || !/^ETCD_\w+$/.test(variable) || used.includes(variable)) return []
     const versions = describeVersions(flagOfVariable(variable))
     if (versions === undefined) return []
-    const data = { variable, version, versions, isWrapper: executable === 'etcd-wrapper' }
+    const data = {
+      variable: showName(variable),
+      version: notUserData(version),
+      versions: notUserData(versions),
+      isWrapper: executable === 'etcd-wrapper',
+    }
     return [[lintWarning('IGNORED_VARIABLE', data), new RegExp(`\\b${variable}=`)]]
   })
 }

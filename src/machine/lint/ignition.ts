@@ -1,7 +1,7 @@
 import type { Issue } from '../../base/errors.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
-import type { IssueText } from '../../base/text/source.ts'
-import { createSourceText, issueAt, locationAt, type SourceText } from '../../base/text/source.ts'
+import { notUserData, showName, shown, showUpstream } from '../../base/text/shown.ts'
+import { createSourceText, locationAt, type SourceText } from '../../base/text/source.ts'
 import { type ButaneEntry, locateEntry } from '../ignition/butane-report.ts'
 import { chooseImage } from '../ignition/image.ts'
 import { toIgnitionKey } from '../ignition/json.ts'
@@ -9,7 +9,7 @@ import { findVersionWithoutSchema, parseIgnition, SCHEMA_VERSIONS } from '../ign
 import { valueEntryToIssue } from './butane-entries.ts'
 import { lintButaneUnits } from './butane-units.ts'
 import type { EtcdLintOptions } from './etcd-command.ts'
-import { sortAndDedupeIssues } from './issues.ts'
+import { type LintText, lintIssueAt, sortAndDedupeIssues } from './issues.ts'
 import { lintWarning } from './messages.ts'
 
 /**
@@ -42,33 +42,36 @@ export function lintIgnition(file: string, text: string, options: EtcdLintOption
   return sortAndDedupeIssues([...reportIssues, ...unitIssues])
 }
 
-function ignitionIssueAt(source: SourceText, at: number, text: IssueText): Issue {
-  return issueAt(source, locationAt(source, at), { ...text, code: `IGNITION_${text.code}` })
+function ignitionIssueAt(source: SourceText, at: number, text: LintText): Issue {
+  return lintIssueAt(source, locationAt(source, at), { ...text, code: `IGNITION_${text.code}` })
 }
 
-const versionIssue = (version: string): IssueText => ({
+const versionIssue = (version: string): LintText => ({
   severity: 'error',
   code: 'VERSION',
-  message: `etcdsim does not know the Ignition version "${version}".`,
-  hint: `It knows ${formatNameList(SCHEMA_VERSIONS)}. Write the config for one of them.`,
+  message: shown`etcdsim does not know the Ignition version "${showName(version)}".`,
+  hint: shown`It knows ${notUserData(formatNameList(SCHEMA_VERSIONS))}. Write the config for one of them.`,
 })
 
-const BYTE_ORDER_MARK: IssueText = {
+const BYTE_ORDER_MARK: LintText = {
   code: 'JSON',
-  message: 'The file starts with a byte order mark, which Ignition cannot parse.',
-  hint: 'Save the file as UTF-8 without a byte order mark.',
+  message: shown`The file starts with a byte order mark, which Ignition cannot parse.`,
+  hint: shown`Save the file as UTF-8 without a byte order mark.`,
 }
 
-const parseIssue = (problem: string): IssueText => ({
+const parseIssue = (problem: string): LintText => ({
   severity: 'error',
   code: 'JSON',
-  message: `Ignition cannot parse the file: ${problem}.`,
-  hint: 'Correct the JSON, or regenerate it from the Butane config.',
+  message: shown`Ignition cannot parse the file: ${showUpstream(problem)}.`,
+  hint: shown`Correct the JSON, or regenerate it from the Butane config.`,
 })
 
-function entryToIssue(entry: ButaneEntry): IssueText {
+function entryToIssue(entry: ButaneEntry): LintText {
   if (entry.isKey === true) {
-    return lintWarning('UNKNOWN_KEY', { format: 'ignition', key: String(entry.path.at(-1)) })
+    return lintWarning('UNKNOWN_KEY', {
+      format: 'ignition',
+      key: showName(String(entry.path.at(-1))),
+    })
   }
   return valueEntryToIssue(entry)
 }

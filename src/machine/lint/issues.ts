@@ -1,4 +1,5 @@
 import type { Issue } from '../../base/errors.ts'
+import type { Shown } from '../../base/text/shown.ts'
 import {
   type IssueText,
   issueAt,
@@ -7,11 +8,21 @@ import {
 } from '../../base/text/source.ts'
 import { compareIssues } from '../../base/text/yaml-errors.ts'
 
+/** An issue of user-data, without its location. */
+export interface LintText extends IssueText {
+  readonly message: Shown
+  readonly hint: Shown
+}
+
+/** `issueAt` for user-data. */
+export const lintIssueAt: (source: SourceText, location: SourceLocation, text: LintText) => Issue =
+  issueAt
+
 /** Locates an issue of a cloud-config and prefixes its code with `CLOUD_CONFIG_`. */
 export function cloudConfigIssueAt(
   source: SourceText,
   location: SourceLocation,
-  text: IssueText,
+  text: LintText,
 ): Issue {
   return issueAt(source, location, { ...text, code: `CLOUD_CONFIG_${text.code}` })
 }

@@ -1,6 +1,7 @@
 import type { GoYamlNode } from '../../base/go/yaml-node.ts'
 import { resolveScalarV1 } from '../../base/go/yaml-v1-scalar.ts'
 import { followAlias } from '../../base/go/yaml-value.ts'
+import { HIDDEN, notUserData, showName } from '../../base/text/shown.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
 import {
   CLOUD_CONFIG_SCHEMA,
@@ -10,7 +11,7 @@ import {
   type ListSchema,
   type StructSchema,
 } from '../cloudinit/schema.ts'
-import { lintWarning, UNIT_COMMANDS, type WrongType } from './messages.ts'
+import { lintWarning, ownText, UNIT_COMMANDS, type WrongType } from './messages.ts'
 import { type LintContext, type LintEntry, listItems, mapEntries, reportIssue } from './node.ts'
 
 /** Checks that every key is in the schema and every value has the right type. */
@@ -115,11 +116,11 @@ function reportUnknownKey(
   const known = [...schema.fields.keys()].map((field) => field.replaceAll('_', '-'))
   const data = {
     format: 'cloud-config',
-    key: written,
-    path,
+    key: showName(written),
+    path: notUserData(path),
     isOldAddress: path.endsWith('etcd2') && /^(?:peer_)?addr$/.test(name),
-    belongsUnder: section === undefined || section === path ? null : section,
-    suggestion: findClosestName(written, known) ?? null,
+    belongsUnder: section === path ? null : ownText(section),
+    suggestion: ownText(findClosestName(written, known)),
     known: known.slice(0, MAX_LISTED_KEYS),
   } as const
   reportIssue(lint, key, lintWarning('UNKNOWN_KEY', data))
@@ -131,11 +132,11 @@ function reportDuplicateKey(
   schema: CloudConfigSchema,
 ): void {
   if (schema.kind !== 'struct')
-    reportIssue(lint, key, lintWarning('DUPLICATE_KEY', { key: written }))
+    reportIssue(lint, key, lintWarning('DUPLICATE_KEY', { key: showName(written) }))
 }
 
 function reportEtcd2Option(lint: LintContext, { written, key }: LintEntry): void {
-  reportIssue(lint, key, lintWarning('ETCD2_OPTION', { option: written }))
+  reportIssue(lint, key, lintWarning('ETCD2_OPTION', { option: showName(written) }))
 }
 
 function reportWrongType(
@@ -145,11 +146,10 @@ function reportWrongType(
   found: GoYamlNode,
 ): void {
   const data = {
-    key: entry.name === '' ? null : entry.written,
+    key: entry.name === '' ? null : showName(entry.written),
     expected: schema.kind,
     element: schema.kind === 'list' ? schema.of.kind : null,
     found: typeOf(found),
-    value: found.kind === 'scalar' ? found.text : '',
   }
   reportIssue(lint, entry.key, lintWarning('WRONG_TYPE', data))
 }
@@ -166,8 +166,12 @@ function reportInvalidValue(
   valid: RegExp,
   value: string,
 ): void {
-  const suggestion =
-    entry.name === 'command' ? (findClosestName(value, UNIT_COMMANDS) ?? null) : null
-  const data = { key: entry.written, value, pattern: valid.source, suggestion }
+  const isCommand = entry.name === 'command'
+  const data = {
+    key: showName(entry.written),
+    value: isCommand ? showName(value) : HIDDEN,
+    pattern: notUserData(valid.source),
+    suggestion: isCommand ? ownText(findClosestName(value, UNIT_COMMANDS)) : null,
+  }
   reportIssue(lint, entry.value.at, { ...lintWarning('INVALID_VALUE', data), severity: 'error' })
 }

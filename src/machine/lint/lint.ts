@@ -11,6 +11,7 @@
 
 import type { Issue } from '../../base/errors.ts'
 import { parseGoYaml } from '../../base/go/yaml-parse.ts'
+import { showName, shown, showUpstream } from '../../base/text/shown.ts'
 import {
   createSourceText,
   formatCodeFrame,
@@ -83,12 +84,12 @@ const TOP: SourceLocation = { line: 1, column: 1 }
 const EMPTY = {
   severity: 'warning',
   code: 'EMPTY',
-  message: 'The file is empty, so the machine boots without any configuration.',
-  hint: `Start the file with "${HEADER}".`,
+  message: shown`The file is empty, so the machine boots without any configuration.`,
+  hint: shown`Start the file with "${HEADER}".`,
 } as const
 
 function corruptGzipIssue(file: string, problem: string): Issue {
-  const message = `Cannot decompress the gzipped file: ${problem}.`
+  const message = shown`Cannot decompress the gzipped file: ${showUpstream(problem)}.`
   const hint = 'Compress it again with `gzip user-data`, or use plain text.'
   return { severity: 'error', code: 'CLOUD_CONFIG_CORRUPT_GZIP', file, message, hint }
 }
@@ -160,7 +161,7 @@ function lintFiles(lint: LintContext): void {
     if (path === undefined || text === undefined || !isReadOnly(CONTAINER_LINUX, `/${text}`))
       continue
     reportIssue(lint, path.at, {
-      ...lintWarning('READ_ONLY_PATH', { path: text }),
+      ...lintWarning('READ_ONLY_PATH', { path: showName(text) }),
       severity: 'error',
     })
   }

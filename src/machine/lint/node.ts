@@ -1,9 +1,8 @@
 import type { Issue } from '../../base/errors.ts'
 import type { GoYamlDocument, GoYamlNode, YamlMark } from '../../base/go/yaml-node.ts'
 import { expandMergeKeys, followAlias } from '../../base/go/yaml-value.ts'
-import type { IssueText } from '../../base/text/source.ts'
 import { locationAt, type SourceLocation, type SourceText } from '../../base/text/source.ts'
-import { cloudConfigIssueAt } from './issues.ts'
+import { cloudConfigIssueAt, type LintText } from './issues.ts'
 
 /** A map entry. `name` is the key with `-` replaced by `_`. */
 export interface LintEntry {
@@ -25,7 +24,7 @@ export interface LintContext {
 }
 
 /** Adds an issue at a position in the parsed text. */
-export function reportIssue(lint: LintContext, at: YamlMark, text: IssueText): void {
+export function reportIssue(lint: LintContext, at: YamlMark, text: LintText): void {
   lint.issues.push(cloudConfigIssueAt(lint.source, locateMark(lint, at), text))
 }
 

@@ -1,6 +1,6 @@
 // Reports what keeps a unit from starting or from getting its variables, in any format of user-data.
 
-import type { IssueText } from '../../base/text/source.ts'
+import { HIDDEN, notUserData, showName } from '../../base/text/shown.ts'
 import { presetUnits } from '../ignition/run.ts'
 import { type Files, imageOf } from '../image/image.ts'
 import { unwrapEtcdContainer } from '../init/container.ts'
@@ -20,20 +20,21 @@ import {
   listUnitFiles,
   type UnitDefinition,
 } from '../systemd/unit.ts'
+import type { LintText } from './issues.ts'
 import { lintWarning } from './messages.ts'
 
 interface FileIssue {
   readonly file: string
   /** 1-based. */
   readonly line: number
-  readonly text: IssueText
+  readonly text: LintText
 }
 
 /** Places an issue on the last line of these files that has `needle`. */
 function locate(
   texts: readonly (readonly [string, string])[],
   needle: string,
-  text: IssueText,
+  text: LintText,
 ): readonly FileIssue[] {
   return texts
     .flatMap(([file, content]) =>
@@ -63,7 +64,7 @@ export function lintRequirements(
       locate(
         listUnitFiles(requiredBy, files),
         name,
-        lintWarning('UNIT_MISSING', { unit: name, image }),
+        lintWarning('UNIT_MISSING', { unit: showName(name), image }),
       ),
     )
 }
@@ -87,9 +88,17 @@ const lintEnvironmentFiles = (unit: UnitDefinition, files: Files): readonly File
     .flatMap((entry) => findEnvironmentFiles(entry, files))
     .flatMap(([path, content]) =>
       isUnreadable(content)
-        ? { file: path, line: 1, text: lintWarning('UNREADABLE_ENVIRONMENT', { path }) }
+        ? {
+            file: path,
+            line: 1,
+            text: lintWarning('UNREADABLE_ENVIRONMENT', { path: showName(path) }),
+          }
         : listInvalidNames(content).flatMap((name) =>
-            locate([[path, content]], name, lintWarning('IGNORED_ASSIGNMENT', { name })),
+            locate(
+              [[path, content]],
+              name.replace(HIDDEN, ''),
+              lintWarning('IGNORED_ASSIGNMENT', { name }),
+            ),
           ),
     )
 
@@ -106,7 +115,10 @@ function lintContainers(unit: UnitDefinition, files: Files): readonly FileIssue[
       unwrapEtcdContainer(command, withOptionalFiles(unit), files)?.error,
     ].flatMap((one) => one ?? [])
     if (error === undefined) return []
-    const text = lintWarning('CONTAINER_FAILS', { reason: error.message, fix: error.fix ?? '' })
+    const text = lintWarning('CONTAINER_FAILS', {
+      reason: error.message,
+      fix: notUserData(error.fix ?? ''),
+    })
     return locate(listUnitFiles(unit.name, files), `${line.path} ${command.args[0]}`, text)
   })
 }

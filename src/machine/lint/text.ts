@@ -1,4 +1,5 @@
 import type { Issue } from '../../base/errors.ts'
+import { notUserData } from '../../base/text/shown.ts'
 import { lineText } from '../../base/text/source.ts'
 import type { Datasource } from '../cloudinit/datasource.ts'
 import { cloudConfigIssueAt } from './issues.ts'
@@ -31,7 +32,7 @@ function typographyIssue(
   return cloudConfigIssueAt(
     lint.source,
     { line, column: index + 1 },
-    lintWarning('TYPOGRAPHY', { character }),
+    lintWarning('TYPOGRAPHY', { character: notUserData(character) }),
   )
 }
 
@@ -62,7 +63,7 @@ function* lintVariables(
     yield cloudConfigIssueAt(
       lint.source,
       location,
-      lintWarning('EMPTY_ADDRESS', { datasource: datasource.type, variable }),
+      lintWarning('EMPTY_ADDRESS', { datasource: notUserData(datasource.type), variable }),
     )
   }
 }

@@ -1,5 +1,5 @@
-import type { IssueText } from '../../base/text/source.ts'
 import type { ButanePath } from '../ignition/butane-report.ts'
+import type { LintText } from './issues.ts'
 
 /** A lint issue in a systemd unit of a Butane or Ignition config. */
 export interface UnitIssue {
@@ -7,7 +7,7 @@ export interface UnitIssue {
   readonly path: ButanePath
   /** 1-based line within that value; undefined for the value as a whole. */
   readonly line: number | undefined
-  readonly text: IssueText
+  readonly text: LintText
 }
 
 /** The content of a unit or drop-in, and its path in the config. */

@@ -1,10 +1,11 @@
 import type { GoYamlNode } from '../../base/go/yaml-node.ts'
 import { resolveScalarV1 } from '../../base/go/yaml-v1-scalar.ts'
-import { type IssueText, lineText } from '../../base/text/source.ts'
+import { showName } from '../../base/text/shown.ts'
+import { lineText } from '../../base/text/source.ts'
 import { readSetup } from '../init/setup.ts'
 import { lintUnitContent } from './butane-units.ts'
 import { type EtcdLintOptions, lintEtcdCommands } from './etcd-command.ts'
-import { cloudConfigIssueAt } from './issues.ts'
+import { cloudConfigIssueAt, type LintText } from './issues.ts'
 import { lintWarning } from './messages.ts'
 import {
   type LintContext,
@@ -73,7 +74,7 @@ function lintUnit(lint: LintContext, unit: GoYamlNode): void {
   if (name === '') {
     reportIssue(lint, at, lintWarning('UNIT_WITHOUT_NAME', {}))
   } else if (!SUFFIX.test(name)) {
-    reportIssue(lint, at, lintWarning('UNIT_SUFFIX', { value: name }))
+    reportIssue(lint, at, lintWarning('UNIT_SUFFIX', { value: showName(name) }))
   }
   const command = mapValue(lint, unit, 'command')
   const isStarted = /^(re)?start$/.test(scalarText(lint, command) ?? '')
@@ -102,7 +103,7 @@ function lintContent(lint: LintContext, node: GoYamlNode | undefined): void {
 }
 
 /** Reports an issue at a 1-based line of a literal block, or at the start of any other scalar. */
-function reportAtLine(lint: LintContext, node: GoYamlNode, offset: number, text: IssueText): void {
+function reportAtLine(lint: LintContext, node: GoYamlNode, offset: number, text: LintText): void {
   if (!isLiteralBlock(lint, node)) {
     reportIssue(lint, node.at, text)
     return
@@ -125,7 +126,7 @@ function lintDropIn(lint: LintContext, dropIn: GoYamlNode): void {
     reportIssue(
       lint,
       mapValue(lint, dropIn, 'name')?.at ?? dropIn.at,
-      lintWarning('DROP_IN_SUFFIX', { value: name }),
+      lintWarning('DROP_IN_SUFFIX', { value: showName(name) }),
     )
   }
 }

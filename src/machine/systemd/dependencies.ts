@@ -1,3 +1,4 @@
+import { type Shown, showName, shown } from '../../base/text/shown.ts'
 import { imageOf } from '../image/image.ts'
 import { idleUnit } from '../image/stock-units.ts'
 import { findUnit, isUp, type Job, log, type Supervisor, type Unit } from './state.ts'
@@ -9,7 +10,7 @@ export type Transaction = Map<Unit, readonly Job['kind'][]>
 /** Why a request is rejected, and systemd's message. */
 interface Rejection {
   readonly kind: 'invalid-name' | 'not-found' | 'masked' | 'bad-setting'
-  readonly message: string
+  readonly message: Shown
 }
 
 /**
@@ -28,9 +29,10 @@ export function planJobs(
   name: string,
 ): Rejection | undefined {
   if (!/.\.[a-z]+$/.test(name))
-    return { kind: 'invalid-name', message: `Unit name ${name} is not valid.` }
+    return { kind: 'invalid-name', message: shown`Unit name ${showName(name)} is not valid.` }
   const unit = findUnit(systemd, name) ?? readUnit(systemd, name)
-  if (unit === undefined) return { kind: 'not-found', message: `Unit ${name} not found.` }
+  if (unit === undefined)
+    return { kind: 'not-found', message: shown`Unit ${showName(name)} not found.` }
   const { loadError, requires, wants } = unit.definition
   if (loadError !== null && kind !== 'stop') return toRejection(unit.definition.name, loadError)
   const planned = transaction.get(unit) ?? []
@@ -51,7 +53,7 @@ export function planJobs(
     if (imageOf(systemd.files).dropsIncompleteJobs) {
       transaction.delete(unit)
       // Departure: systemd logs this only at the level debug.
-      log(systemd, `${name}: Cannot add dependency job: ${problem.message}`)
+      log(systemd, shown`${showName(name)}: Cannot add dependency job: ${problem.message}`)
     }
     return problem
   }
@@ -59,7 +61,7 @@ export function planJobs(
     const problem = planJobs(systemd, transaction, 'start', other)
     // systemd logs nothing for a wanted unit that is missing or masked.
     if (problem?.kind !== 'bad-setting') continue
-    log(systemd, `${other}: Cannot add dependency job, ignoring: ${problem.message}`)
+    log(systemd, shown`${showName(other)}: Cannot add dependency job, ignoring: ${problem.message}`)
   }
   return undefined
 }
@@ -67,7 +69,7 @@ export function planJobs(
 const toRejection = (name: string, { kind, message }: LoadError): Rejection =>
   kind === 'masked'
     ? { kind, message }
-    : { kind: 'bad-setting', message: `Unit ${name} has a bad unit file setting.` }
+    : { kind: 'bad-setting', message: shown`Unit ${showName(name)} has a bad unit file setting.` }
 
 const areInConflict = ({ definition: one }: Unit, { definition: other }: Unit): boolean =>
   one.conflicts.includes(other.name) || other.conflicts.includes(one.name)
@@ -117,7 +119,7 @@ export function reloadUnits(systemd: Supervisor): void {
 function logWarnings(systemd: Supervisor, { definition }: Unit): void {
   const { name, warnings, loadError } = definition
   for (const warning of warnings) log(systemd, warning)
-  if (loadError && loadError.kind !== 'masked') log(systemd, `${name}: ${loadError.message}`)
+  if (loadError && loadError.kind !== 'masked') log(systemd, shown`${name}: ${loadError.message}`)
 }
 
 /**

@@ -11,6 +11,7 @@
  */
 
 import { assertDefined } from '../../base/assert.ts'
+import { type Shown, shown } from '../../base/text/shown.ts'
 import type { ProcessId } from '../../sim/host/program.ts'
 import { findCycle, isRequiredBy, planJobs, type Transaction, waitsFor } from './dependencies.ts'
 import { type Exit, recordExit, startUnit, stopUnit } from './service.ts'
@@ -26,7 +27,7 @@ export function requestJob(
   systemd: Supervisor,
   kind: Job['kind'],
   name: string,
-): string | undefined {
+): Shown | undefined {
   const transaction: Transaction = new Map()
   const problem = planJobs(systemd, transaction, kind, name)
   if (problem !== undefined) return problem.message
@@ -67,11 +68,11 @@ function breakCycles(systemd: Supervisor, name: string): void {
     const from = assertDefined(cycle.at(-1), 'a cycle has at least two jobs')
     for (const [position, unit] of cycle.entries()) {
       const found = position === 0 ? 'ordering cycle' : 'dependency'
-      log(systemd, `${from.definition.name}: Found ${found} on ${unit.definition.name}/start`)
+      log(systemd, shown`${from.definition.name}: Found ${found} on ${unit.definition.name}/start`)
     }
     const { name: lost } = victim.definition
-    const end = `deleted to break ordering cycle starting with ${from.definition.name}/start`
-    log(systemd, `${lost}: Job ${lost}/start ${end}`)
+    const end = shown`deleted to break ordering cycle starting with ${from.definition.name}/start`
+    log(systemd, shown`${lost}: Job ${lost}/start ${end}`)
     victim.job = null
     victim.result = 'canceled'
   }
@@ -109,8 +110,8 @@ function finishJob(systemd: Supervisor, unit: Unit, result: JobResult): void {
   for (const other of systemd.units) {
     if (other.job?.kind !== 'start' || !isRequiredBy(unit, other)) continue
     const { name, description } = other.definition
-    log(systemd, `Dependency failed for ${description}.`)
-    log(systemd, `${name}: Job ${name}/start failed with result 'dependency'.`)
+    log(systemd, shown`Dependency failed for ${description}.`)
+    log(systemd, shown`${name}: Job ${name}/start failed with result 'dependency'.`)
     finishJob(systemd, other, 'dependency')
   }
 }
@@ -121,7 +122,7 @@ export function handleReady(systemd: Supervisor, process: ProcessId): void {
   if (unit?.state !== 'starting' || unit.definition.type !== 'notify') return
   unit.state = 'active'
   systemd.system.clearTimer('start-timeout', systemd.units.indexOf(unit))
-  log(systemd, `Started ${unit.definition.description}.`)
+  log(systemd, shown`Started ${unit.definition.description}.`)
   finishJob(systemd, unit, 'done')
   runJobs(systemd)
 }
@@ -147,7 +148,7 @@ export function handleExit(systemd: Supervisor, process: ProcessId, exit: Exit):
 export function handleTimeout(systemd: Supervisor, position: number): void {
   const unit = systemd.units[position]
   if (unit?.state !== 'starting') return
-  const text = `${unit.definition.name}: start operation timed out. Terminating.`
+  const text = shown`${unit.definition.name}: start operation timed out. Terminating.`
   log(systemd, text)
   unit.failure = 'timeout'
   if (unit.process > 0) systemd.system.kill(unit.process, 'SIGTERM')
@@ -161,6 +162,6 @@ export function handleRestart(systemd: Supervisor, position: number): void {
   const { name } = unit.definition
   unit.restarts += 1
   unit.state = 'inactive'
-  log(systemd, `${name}: Scheduled restart job, restart counter is at ${unit.restarts}.`)
+  log(systemd, shown`${name}: Scheduled restart job, restart counter is at ${unit.restarts}.`)
   requestJob(systemd, 'restart', name)
 }

@@ -1,3 +1,4 @@
+import type { Shown } from '../../base/text/shown.ts'
 import type { Micros } from '../../base/time.ts'
 import type { ProcessId } from '../../sim/host/program.ts'
 import type { InitSystem } from '../../sim/host/system.ts'
@@ -73,4 +74,4 @@ export const findUnit = ({ units }: Systemd, name: string): Unit | undefined =>
   units.find(({ definition }) => definition.name === name)
 
 /** Writes a journal line with systemd as its source. */
-export const log = ({ system }: Supervisor, text: string): void => system.logAs('systemd', text)
+export const log = ({ system }: Supervisor, text: Shown): void => system.logAs('systemd', text)

@@ -253,7 +253,7 @@ const PAIRS: readonly (readonly [string, Machine, Machine])[] = [
     { kv: `ExecStartPre=/usr/bin/docker rm -f kv\n${docker('--name kv')}` },
   ],
   [
-    'exec: "--data-dir=/data"',
+    'exec: "--data-dir..."',
     { kv: docker('', '') },
     { kv: docker('--entrypoint /usr/local/bin/etcd', '') },
   ],
@@ -370,18 +370,16 @@ test.each(PAIRS)('etcd fails with "%s" (%#)', (line, broken, working) => {
 })
 
 describe('what is not certain is skipped, and fails nothing else', () => {
-  const CLEAN_UP = '/bin/sh -c docker rm kv || true'
-
   test.each<readonly [string, Machine]>([
     [
-      `ExecStartPre=${CLEAN_UP}`,
+      'ExecStartPre=/bin/sh (16c7)',
       {
         kv: `ExecStartPre=/bin/sh -c "docker rm kv || true"\n${docker('--name kv')}`,
         steps: REBOOT,
       },
     ],
     [
-      'ExecStartPre=/usr/bin/install -d /var/lib/etcd',
+      'ExecStartPre=/usr/bin/install (734f)',
       {
         kv: `ExecStartPre=/usr/bin/install -d /var/lib/etcd\n${container('podman', '')}`,
         variant: 'fcos',

@@ -52,7 +52,7 @@ test('explains other common syntax errors', () => {
          | ^ this is a tab"
   `)
   expect(explained(EXAMPLE_CLOUD_CONFIG.replace('  etcd:', '  etcd'))).toMatchInlineSnapshot(`
-    "user-data.yaml:4:7: Missing colon after "etcd". Write "etcd:", followed by a space and the value, or by an indented block. [CLOUD_CONFIG_COLON]
+    "user-data.yaml:4:7: Missing colon after the key. Write "key:", followed by a space and the value, or by an indented block. [CLOUD_CONFIG_COLON]
        3 | coreos:
        4 |   etcd
          |       ^"
@@ -74,13 +74,13 @@ test('explains other common syntax errors', () => {
   expect(
     explained(EXAMPLE_CLOUD_CONFIG.replace('$private_ipv4:4001', '%m')),
   ).toMatchInlineSnapshot(`
-    "user-data.yaml:8:11: An unquoted value cannot start with "%". Quote the value: '%m'. [CLOUD_CONFIG_CHARACTER]
+    "user-data.yaml:8:11: An unquoted value cannot start with "%". Quote the value. [CLOUD_CONFIG_CHARACTER]
        7 |     # several regions need $public_ipv4
        8 |     addr: %m
          |           ^"
   `)
   expect(explained(EXAMPLE_CLOUD_CONFIG.replace('#cloud', '# cloud'))).toMatchInlineSnapshot(`
-    "user-data.yaml:1:1: The first line must be exactly "#cloud-config", but is "# cloud-config". Make "#cloud-config" the first line, with nothing before or after it. [CLOUD_CONFIG_HEADER]
+    "user-data.yaml:1:1: The first line must be exactly "#cloud-config". Make "#cloud-config" the first line, with nothing before or after it. [CLOUD_CONFIG_HEADER]
        1 | # cloud-config
          | ^"
   `)

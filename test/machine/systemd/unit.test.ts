@@ -99,7 +99,7 @@ describe('unit file parsing', () => {
     const unit = service('[Service]\nExecStart=/bin/x\nEnvironment="ETCD_NAME=a"b"\n')
 
     expect(unit?.environment).toEqual(new Map())
-    expect(unit?.warnings).toEqual([`${path}:3: Invalid syntax, ignoring: "ETCD_NAME=a"b"`])
+    expect(unit?.warnings).toEqual([`${path}:3: Invalid syntax, ignoring: ...`])
   })
 
   test('lets EnvironmentFile= override Environment=, and fails if the file is missing', () => {
@@ -183,19 +183,19 @@ test.each([
 })
 
 test.each([
-  ['Restart=sometimes', 'Failed to parse service restart specifier, ignoring: sometimes'],
-  ['Type=notfy', 'Failed to parse service type, ignoring: notfy'],
-  ['RestartSec=soon', 'Failed to parse sec value, ignoring: soon'],
-  ['RestartSec=', 'Failed to parse sec value, ignoring: '],
-  ['StartLimitBurst=few', 'Failed to parse unsigned value, ignoring: few'],
-  ['Environment=A="x y', 'Invalid syntax, ignoring: A="x y'],
-  ['RemainAfterExit=maybe', 'Failed to parse boolean value, ignoring: maybe'],
-  ['Environment=A=%y', 'Failed to resolve specifiers in A=%y, ignoring: Invalid slot'],
+  ['Restart=sometimes', 'Failed to parse service restart specifier, ignoring: ...'],
+  ['Type=notfy', 'Failed to parse service type, ignoring: ...'],
+  ['RestartSec=soon', 'Failed to parse sec value, ignoring: ...'],
+  ['RestartSec=', 'Failed to parse sec value, ignoring: ...'],
+  ['StartLimitBurst=few', 'Failed to parse unsigned value, ignoring: ...'],
+  ['Environment=A="x y', 'Invalid syntax, ignoring: ...'],
+  ['RemainAfterExit=maybe', 'Failed to parse boolean value, ignoring: ...'],
+  ['Environment=A=%y', 'Failed to resolve specifiers in ..., ignoring: Invalid slot'],
   ['EnvironmentFile=run/x', 'EnvironmentFile= path is not absolute, ignoring: run/x'],
-  ['ExecStart=/bin/x a\\db', 'Ignoring unknown escape sequences: "a\\db"'],
-  ['ExecStart=/bin/x a%2Fb', 'Failed to resolve unit specifiers in a%2Fb: Invalid slot'],
+  ['ExecStart=/bin/x a\\db', 'Ignoring unknown escape sequences: "..."'],
+  ['ExecStart=/bin/x a%2Fb', 'Failed to resolve unit specifiers in ...: Invalid slot'],
   ['ExecStart=/usr/bin/ --name', 'Executable path specifies a directory: /usr/bin/'],
-  ['ExecStart=- /bin/x', "Empty path in command line, ignoring: '- /bin/x'"],
+  ['ExecStart=- /bin/x', "Empty path in command line, ignoring: '...'"],
   ['ExecStart=a/b', 'Neither a valid executable name nor an absolute path: a/b'],
 ])('warns about the invalid setting %s', (line, message) => {
   const path = '/etc/systemd/system/etcd.service.d/20-x.conf'

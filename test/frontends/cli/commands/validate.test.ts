@@ -2,18 +2,22 @@ import { gzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { EXAMPLE_CLOUD_CONFIG } from '../../../machine/cloudinit/example-config.ts'
 import { EXAMPLE_BUTANE } from '../../../machine/ignition/example-butane.ts'
-import { etcdsim, IDLE_MACHINE, normalizeOutput, writeTempFile } from '../run-cli.ts'
+import { etcdsim, IDLE_MACHINE, normalizeOutput, runCli, writeTempFile } from '../run-cli.ts'
 
 const BROKEN = EXAMPLE_CLOUD_CONFIG.replace('  etcd:', '\tetcd:').replace(
   'command: start',
   'command: strat',
 )
 
-test('prints every error with its line, a caret and a hint', async () => {
+test('prints every error with its line and a hint, and its code frame only on a terminal', async () => {
   const file = writeTempFile('invalid.yaml', BROKEN)
 
-  const { code, out, err } = await etcdsim('validate', file)
+  const { code, out, err } = await runCli(['validate', file], {
+    isTerminal: true,
+    env: { NO_COLOR: '1' },
+  })
 
+  expect((await etcdsim('validate', file)).out).not.toContain(' | ')
   expect(code).toBe(2)
   expect(normalizeOutput(err)).toBe('invalid.yaml (user-data): 2 errors, no warnings\n')
   expect(normalizeOutput(out)).toMatchInlineSnapshot(`
@@ -83,9 +87,6 @@ test('detects a Butane config by its keys, and --as-upstream matches Butane', as
 
   expect(normalizeOutput(ours.out)).toMatchInlineSnapshot(`
     "warning: config.bu:6:7: Unknown key "enable". Butane ignores it and everything under it. Did you mean "enabled"? [BUTANE_UNKNOWN_KEY]
-       5 |     - name: etcd-member.service
-       6 |       enable: true
-         |       ^
     "
   `)
   expect([ours.code, strict.code]).toEqual([0, 2])
