@@ -20,7 +20,7 @@ import {
 import type { Terminal } from './terminal.ts'
 
 /**
- * Loads one scenario by path or built-in name.
+ * Loads one scenario by path or built-in name. Of a list of versions, it chooses the first.
  * @param terminal If given, its stderr receives the scenario's assumptions, and a warning if the
  *   scenario names an etcd patch release that is not simulated. The files that are read become inputs.
  * @param seed The seed that the scenario will run with. Default: its own.
@@ -35,11 +35,16 @@ export async function openScenario(
   extensions: Extensions = {},
   etcdVersion?: EtcdVersion,
 ): Promise<Scenario> {
-  const { scenario, warnings } = await loadResolvedFile(
+  const { variants, warnings } = await loadResolvedFile(
     resolveScenarioFile(arg),
     etcdVersion,
     terminal?.files.addInput,
   )
+  const [scenario] = variants
+  if (variants.length > 1)
+    terminal?.err(
+      `This is etcd ${scenario.etcdVersion}, the first version that the scenario lists. Choose another with --etcd-version.\n`,
+    )
   const notices = warnings.filter(({ code }) => code === 'SCENARIO_OTHER_RELEASE')
   const shown = [...notices, ...findAssumptions(arg, scenario)]
   if (shown.length > 0) terminal?.err(formatWarnings(shown))

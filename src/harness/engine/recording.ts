@@ -63,7 +63,7 @@ export class Recording {
     if (this.unserializableReason !== undefined) throwNotSerializable(this.unserializableReason)
     const { options, seed } = run
     // The generated faults are already listed as explicit steps.
-    const { fuzz: _, ...scenario } = withoutChecks(run.scenario)
+    const { fuzz: _, hasUnchosenVersion: __, ...scenario } = withoutChecks(run.scenario)
     // A scenario's duration must be positive.
     const endsAt = Math.max(run.now, 1)
     const external = this.steps.map(withoutCheck)

@@ -322,7 +322,7 @@ function addLink(network: Network, prng: Prng, from: number, to: number): Link {
 export function latencyRange(network: Network, from: number, to: number): NetworkRanges['latency'] {
   const { ranges, hosts } = network
   if (from === to) return ranges.loopback
-  const override = ranges.links.find(
+  const override = ranges.links.findLast(
     (link) => link.from === hosts[from]?.name && link.to === hosts[to]?.name,
   )
   if (override !== undefined) return override.latency

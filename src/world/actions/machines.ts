@@ -210,6 +210,7 @@ export function copyDirectory(core: Core, action: Of<'move-dir' | 'copy-dir'>): 
     }
     disk.copyDirectory(action.from, action.to, isMove)
   }
+  core.replays.forget(machine.name, action.to)
 }
 
 /** Installs a version of etcd, and restarts the machine's etcd processes on it. */

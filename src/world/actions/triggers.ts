@@ -42,7 +42,7 @@ export class Triggers {
    */
   private armed: readonly ArmedTrigger[]
   /** The triggers that have fired. Their actions may still be waiting for `afterUs` to pass. */
-  fired: readonly ArmedTrigger[]
+  private fired: readonly ArmedTrigger[]
   /** The recorded events of the latest microsecond that has any. */
   private latest: TraceRecord<DomainEvent>[]
 

@@ -41,5 +41,6 @@ export function wipeFiles(core: Core, machine: Machine, file: MemberFile): void 
     const [user] = disk.findLockOwners(dataDir)
     for (const path of paths) disk.unlink(path, user)
   }
+  core.replays.forget(machine.name, dataDir)
   core.record(machine.number, { kind: 'disk.wiped', file, dataDir } satisfies MachineEvent)
 }

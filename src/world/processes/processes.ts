@@ -34,6 +34,11 @@ export interface Process {
   status: 'starting' | 'running' | 'halted' | 'ended'
   /** True once the program has called `notifyReady`. */
   isReady: boolean
+  /** The data directory of an etcd, once it has parsed its settings. Otherwise null. */
+  dataDir: string | null
+  /** The entry of its Raft log that an etcd is applying, or has applied last. Otherwise 0. */
+  appliedIndex: number
+  appliedTerm: number
   /** Undefined before the program starts and after it exits. */
   state: unknown
   code: number | null

@@ -15,7 +15,7 @@ describe('a state of the boot that is false at the deadline', () => {
 
   test('does not count, and the failure names the edit', () => {
     expect(run([REMOVAL], `{ by: 20s, ${ALL} }`).failures[0]?.message).toMatch(
-      /was met at .* before the step at 10s.*"since: 0s"/,
+      /was last met at .* before the step at 10s ended the boot.*"since: 0s"/,
     )
   })
 
@@ -59,7 +59,7 @@ describe('an event of the boot', () => {
     const { expectations } = run([`{ at: 10s, ${step} }`], `{ by: 20s, ${ELECTION} }`)
 
     expect(expectations[0]?.actual).toMatch(
-      /nothing matched after the first fault .* at 10s.*"since: 0s"/,
+      /was last met at .* before the step at 10s ended the boot.*"since: 0s"/,
     )
   })
 

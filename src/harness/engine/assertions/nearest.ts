@@ -51,7 +51,9 @@ export function describeNearest(
     }
     if (best === undefined) continue
     const { text, record, score } = best
-    const when = describeTiming(record, timing, afterSeq)
+    const when = view.world.isReplayed(record)
+      ? ', which repeats an earlier change after a restart'
+      : describeTiming(record, timing, afterSeq)
     if (score === 1 && when === '') continue
     const where = record.machine === null ? '' : ` on ${record.machine}`
     return `${text}${where} at ${formatTimeMs(record.t)}${when}`

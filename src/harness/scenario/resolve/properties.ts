@@ -1,4 +1,5 @@
 import { PROPERTY_KINDS } from '../../../analysis/invariants/property.ts'
+import { MAX_DURATION_US } from '../../../base/text/duration.ts'
 import { createIssue, type DocumentPath } from '../errors/issues.ts'
 import type { ScenarioProperty } from '../scenario.ts'
 import type { PropertyShape } from '../schema.ts'
@@ -6,14 +7,21 @@ import { formatFields } from '../serialize/assertions.ts'
 import { type AssertionScope, resolveAssertions } from './assertions.ts'
 import type { ResolveContext } from './context.ts'
 import { resolveTolerance, splitAssertions } from './expectations.ts'
+import { withBootsBefore } from './regions.ts'
 import { validatePropertySoundness } from './soundness.ts'
 
 /** Resolves the items of `properties`. One that is written twice counts once. */
 export function resolveProperties(
-  context: ResolveContext,
+  written: ResolveContext,
   shapes: readonly PropertyShape[],
   scope: AssertionScope,
 ): readonly ScenarioProperty[] {
+  // A property lasts as long as its run, so a region has the machines that it has at the end.
+  const steps = scope.steps.map(({ step }) => step)
+  const context = {
+    ...written,
+    machines: withBootsBefore(written.machines, steps, MAX_DURATION_US),
+  }
   const properties = shapes.flatMap(
     (shape, index) => resolveProperty(context, ['properties', index], shape, scope) ?? [],
   )

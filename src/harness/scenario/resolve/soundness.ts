@@ -8,7 +8,7 @@ import type { Micros } from '../../../base/time.ts'
 import { createIssue, type DocumentPath } from '../errors/issues.ts'
 import type { Assertion, Timing } from '../scenario.ts'
 import type { AssertionsShape, SingleExpectation } from '../schema.ts'
-import { deadlineOf, isHistoryAssertion, isNegative } from '../timing.ts'
+import { endOf, isHistoryAssertion, isNegative } from '../timing.ts'
 import type { ResolveContext } from './context.ts'
 import type { ResolvedStep } from './steps.ts'
 
@@ -42,7 +42,7 @@ function validateWindow(
   path: DocumentPath,
   { timing, assertions, toleranceUs, steps }: ResolvedExpectation,
 ): void {
-  const deadline = deadlineOf(timing)
+  const deadline = endOf(timing)
   for (const assertion of assertions) {
     if (!('id' in assertion)) continue
     const sentAt = steps.find(({ response }) => response === assertion.id)?.step.at ?? 0
@@ -122,7 +122,7 @@ function validateAlways(
 ): void {
   const key = findOneOffKey(fields)
   // Only the scenario of a test can lack an end.
-  const at = deadlineOf(timing) < MAX_DURATION_US ? formatDuration(deadlineOf(timing)) : undefined
+  const at = endOf(timing) < MAX_DURATION_US ? formatDuration(endOf(timing)) : undefined
   if (key !== undefined) {
     const data = { key, at }
     context.errors.push(createIssue('SCENARIO_ALWAYS_WITH_EVENT', [...path, key], data, 'key'))
