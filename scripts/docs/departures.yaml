@@ -897,12 +897,6 @@ Machines and user-data:
     etcd: The image has to be pulled, and the container can have its own network. Podman can keep a container with `--rm` through a power loss, and Docker before 20.10 fails `rm -f` of a missing one. The wrapper's default tag depends on the release of Flatcar
     simulator: The image is always there. etcd runs in the foreground with the host's network, by default in the machine's version. Such a container is gone, and `rm -f` succeeds. Under `rkt run`, etcd sees all files of the host
     evidence: source
-  selinux:
-    direction: safer
-    when: On Fedora CoreOS, etcd's container has a bind mount without `:z` or `:Z`
-    etcd: SELinux can deny access to it, and etcd then exits
-    simulator: etcd can use it
-    evidence: source
   image-contents:
     direction: safer
     when: User-data writes a file of the image that etcdsim does not list, or runs `chown` or `chmod` on a missing path

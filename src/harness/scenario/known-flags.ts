@@ -1,13 +1,11 @@
 // The flags that the linter accepts for a release of etcd, including releases that are not simulated.
 
+import { hasV3Api, isNewer, parseEtcdVersion, V3_VERSIONS } from '../../base/version.ts'
 import {
-  capabilitiesOf,
-  hasV3Api,
-  isNewer,
-  parseEtcdVersion,
-  V3_VERSIONS,
-} from '../../base/version.ts'
-import { ALL_FLAGS, describeFlagVersions, flagsOf } from '../../etcd/server/options/flag-table.ts'
+  ALL_FLAGS,
+  describeFlagVersions,
+  flagsOfRelease,
+} from '../../etcd/server/options/flag-table.ts'
 import { DEPRECATED_FLAGS, FLAGS as FLAGS_0_4 } from '../../etcd/v04/options/flag-table.ts'
 import type { KnownFlags } from '../../machine/lint/etcd-command.ts'
 
@@ -16,14 +14,6 @@ import type { KnownFlags } from '../../machine/lint/etcd-command.ts'
  * etcdmain/config.go, NewConfig.
  */
 const ONLY_IN_2 = ['experimental-auto-compaction-retention', 'experimental-v3demo']
-
-/** The flags that 3.4 gained after the simulated release. Source: etcd v3.4.45, etcdmain/config.go. */
-const LATER_IN_3_4 = [
-  'listen-client-http-urls',
-  'next-cluster-version-compatible',
-  'tls-max-version',
-  'tls-min-version',
-]
 
 /** Go's flag package accepts these without a definition. */
 const HELP = ['h', 'help']
@@ -36,13 +26,7 @@ function takesValue(name: string): boolean {
 
 const ANY_VERSION: KnownFlags = {
   version: null,
-  names: [
-    ...ALL_FLAGS.keys(),
-    ...LATER_IN_3_4,
-    ...ONLY_IN_2,
-    ...FLAGS_0_4.keys(),
-    ...DEPRECATED_FLAGS.keys(),
-  ],
+  names: [...ALL_FLAGS.keys(), ...ONLY_IN_2, ...FLAGS_0_4.keys(), ...DEPRECATED_FLAGS.keys()],
   takesValue,
   describeVersions: () => undefined,
 }
@@ -55,8 +39,7 @@ export function findKnownFlags(release = ''): KnownFlags | undefined {
   const version = parseEtcdVersion(release)
   if (version === undefined || !hasV3Api(version))
     return V3_VERSIONS.every((known) => isNewer(release, known)) ? undefined : ANY_VERSION
-  const isLater = version === '3.4' && isNewer(release, capabilitiesOf(version).release)
-  const names = [...flagsOf(version).keys(), ...HELP, ...(isLater ? LATER_IN_3_4 : [])]
+  const names = [...flagsOfRelease(version, release).keys(), ...HELP]
   return {
     version,
     names,

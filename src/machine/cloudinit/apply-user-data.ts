@@ -47,6 +47,8 @@ export interface ProvisionResult
   readonly rejection?: UserDataRejection
   /** Null if the user-data sets no hostname. */
   readonly hostname: string | null
+  /** The users in the group docker. */
+  readonly dockerUsers: readonly string[]
   /** Files in the order written. Includes /etc/environment if any address is known. */
   readonly files: readonly ProvisionedFile[]
   /** Unit commands in order. Each waits for the job of the previous one. */
@@ -139,6 +141,9 @@ export function applyUserData(input: ProvisionInput): ProvisionResult {
     hostname: parsedData.config.hostname || null,
     files: plan.files,
     createdUsers: plan.createdUsers,
+    dockerUsers: parsedData.config.users.flatMap(({ name, groups }) =>
+      groups.includes('docker') ? name : [],
+    ),
     rootOnly: plan.rootOnly,
     unmasked: plan.unmasked,
     enabled: plan.enabled,
@@ -146,7 +151,14 @@ export function applyUserData(input: ProvisionInput): ProvisionResult {
   }
 }
 
-const NO_UNITS = { createdUsers: [], rootOnly: [], unmasked: [], enabled: [], commands: [] }
+const NO_UNITS = {
+  createdUsers: [],
+  dockerUsers: [],
+  rootOnly: [],
+  unmasked: [],
+  enabled: [],
+  commands: [],
+}
 
 export const formatAvailabilityCheck = (type: string): string =>
   `Checking availability of ${goQuote(type)}`

@@ -20,6 +20,7 @@ export interface CloudConfig {
   readonly users: readonly {
     readonly name: string
     readonly hasPassword: boolean
+    readonly groups: readonly string[]
     readonly sshAuthorizedKeys: readonly string[]
   }[]
   readonly writeFiles: readonly FileConfig[]
@@ -115,6 +116,10 @@ function editorLine(text: string, failure: GoYamlError): number {
   return Math.min(locationAt(source, failure.at.index).line, lineCount(source))
 }
 
+/** Returns the groups of a user of a cloud-config or of Ignition. */
+export const listGroups = (user: TypedStruct): readonly string[] =>
+  [stringField(user, 'primary_group'), ...stringListField(user, 'groups')].filter(Boolean)
+
 function toCloudConfig(typed: TypedStruct, writeFiles: readonly FileConfig[]): CloudConfig {
   const coreos = structField(typed, 'coreos')
   const update = structField(coreos, 'update')
@@ -124,6 +129,7 @@ function toCloudConfig(typed: TypedStruct, writeFiles: readonly FileConfig[]): C
     users: structListField(typed, 'users').map((user) => ({
       name: stringField(user, 'name'),
       hasPassword: stringField(user, 'passwd') !== '',
+      groups: listGroups(user),
       sshAuthorizedKeys: stringListField(user, 'ssh_authorized_keys'),
     })),
     writeFiles,

@@ -42,6 +42,8 @@ export interface ConfigFilesWritten {
   readonly rootOnly: readonly string[]
   /** The written directories that another user than root can write. */
   readonly givenAway: readonly string[]
+  /** The users that the user-data adds to the group docker. */
+  readonly dockerUsers: readonly string[]
 }
 
 /** A key of a Butane or Ignition config that our schema lacks, but that the config's newer version may define. */

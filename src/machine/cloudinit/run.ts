@@ -156,6 +156,7 @@ function apply(run: CloudinitRun, fetched: FetchedStage, systemd: Supervisor): C
     disputed: [],
     rootOnly: provisioned.rootOnly,
     givenAway: [],
+    dockerUsers: provisioned.dockerUsers,
   })
   if (provisioned.rejection === undefined) {
     const units = provisioned.commands.map((command) => command.unit)

@@ -211,7 +211,10 @@ export function runValidationStages(
     { found: unused.filter((entry) => !isSkipped(entry)), problem: SOURCE_INVALID },
     { found: validateButaneConfig(schema, value), problem: SOURCE_INVALID },
     { found: translation.entries, problem: SOURCE_INVALID },
-    { found: variant === 'flatcar' ? findUnsupportedFields(config) : [], problem: SOURCE_INVALID },
+    {
+      found: variant === 'flatcar' && generation < 6 ? findUnsupportedFields(config) : [],
+      problem: SOURCE_INVALID,
+    },
     { found: generated, problem: RESULT_INVALID },
   ]
   return { config, stages, skippedKeys: toSkippedKeys(document, unused.filter(isSkipped)) }

@@ -6,7 +6,7 @@ import {
   structListField,
   type TypedStruct,
 } from '../cloudinit/decode.ts'
-import { imageOf } from '../image/image.ts'
+import { imageOf, listSpellings } from '../image/image.ts'
 import { findVolatileParent } from '../image/paths.ts'
 import { decodeDataUrl } from './data-url.ts'
 
@@ -79,7 +79,9 @@ export function listOmissions(config: TypedStruct, files: ReadonlyMap<string, st
   const others = structField(structField(config, 'ignition'), 'config')
   const merged = ['merge', 'append'].flatMap((key) => structListField(others, key))
   return {
-    omitted: storagePaths(config).filter((path) => !files.has(path) || appended.includes(path)),
+    omitted: storagePaths(config)
+      .filter((path) => !files.has(path) || appended.includes(path))
+      .flatMap((path) => listSpellings(imageOf(files), path)),
     configs: [...merged, structField(others, 'replace')].flatMap(
       (one) => stringField(one, 'source').replace(/^data:.*/s, 'ignition.config') || [],
     ),

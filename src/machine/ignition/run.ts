@@ -30,6 +30,7 @@ import {
   findWriteErrors,
   IMAGES_BY_VARIANT,
   type ImageChoice,
+  indexFiles,
   listBootFiles,
   listHomes,
   listMountPoints,
@@ -92,7 +93,7 @@ export function runIgnition(
     )
   }
   const written = listBootFiles(config, image)
-  const files = new Map(written.map(({ path, content }) => [path, content]))
+  const files = indexFiles(written, image)
   system.emitTransient<ConfigFilesWritten>({
     kind: 'config.files-written',
     paths: storagePaths(config),
@@ -150,6 +151,7 @@ const STATUS_TEXTS = new Map<number, string>([
 function writeFiles(written: readonly IgnitionFile[], systemd: Supervisor): AgentStep {
   const { system, files, specifiers } = systemd
   for (const { path, content } of written) files.set(path, content)
+  for (const [path, content] of indexFiles(written, imageOf(files))) files.set(path, content)
   const own = written.filter(({ path }) => path !== imageOf(files).releaseFile)
   for (const { path } of own)
     system.logAs(IGNITION, shown`files: op: [finished] writing file "/sysroot${showName(path)}"`)

@@ -186,7 +186,7 @@ function valueAt(struct: TypedStruct, path: ButanePath): TypedValue | undefined 
   return value
 }
 
-/** Rejects Clevis, which Flatcar's Ignition does not support. */
+/** Rejects Clevis, which the stable specs of Butane for Flatcar do not have. */
 export function findUnsupportedFields(config: TypedStruct): readonly ButaneEntry[] {
   const volumes = structListField(structField(config, 'storage'), 'luks')
   return volumes.flatMap((volume, position): ButaneEntry[] => {

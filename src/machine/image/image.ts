@@ -20,7 +20,7 @@ export interface Image {
   readonly absentUnits: readonly string[]
   /** The directories that are links, with their targets. */
   readonly links: Readonly<Record<string, string>>
-  /** The files that Ignition replaces only with `overwrite`. */
+  /** The files that every current release has. Ignition replaces them only with `overwrite`. */
   readonly files: readonly string[]
   /** The directories that exist for etcd, and that belong to its user. */
   readonly etcdDirectories: readonly string[]
@@ -30,6 +30,10 @@ export interface Image {
   readonly hasImmutableRoot: boolean
   /** The container runtimes. */
   readonly runtimes: readonly string[]
+  /** The users besides root that can open the socket of Docker. */
+  readonly dockerUsers: readonly string[]
+  /** True if SELinux keeps a container from the host's files unless they are labelled for it. */
+  readonly enforcesSelinux: boolean
   /** The runtime that `etcd-wrapper` calls; undefined if the image has no wrapper. */
   readonly wrapperRuntime: 'rkt' | 'docker' | undefined
   /** The unit that runs Afterburn, the environment files that it writes, and the prefix of its variables. */
@@ -44,6 +48,9 @@ export interface Image {
 
 const words = (text: string): readonly string[] => text.split(/\s+/)
 
+/** Source: os-release(5). */
+export const OS_RELEASE = ['/etc/os-release', '/usr/lib/os-release']
+
 export const FLATCAR: Image = {
   name: 'Flatcar',
   releaseFile: '/usr/share/flatcar/release',
@@ -54,13 +61,16 @@ export const FLATCAR: Image = {
   // its issue 1207.
   files: words(`/etc/flatcar/update.conf /etc/coreos/update.conf /etc/hosts /etc/resolv.conf
     /etc/nsswitch.conf /etc/ntp.conf /etc/motd /etc/issue /etc/profile /etc/shells /etc/inputrc
-    /etc/lsb-release /etc/sudo.conf /etc/vim/vimrc /etc/passwd /etc/group /etc/security/limits.conf
+    /etc/lsb-release /etc/sudo.conf /etc/vim/vimrc /etc/passwd /etc/group ${OS_RELEASE.join(' ')}
     /etc/ssl/openssl.cnf /etc/audit/rules.d/99-default.rules`),
   // Source: coreos-overlay, app-admin/etcd-wrapper, also for the wrapper's runtime.
   etcdDirectories: ['/var/lib/etcd'],
   writable: ['/usr/share/oem'],
   hasImmutableRoot: false,
   runtimes: ['docker'],
+  // Source: baselayout, share/baselayout/group.
+  dockerUsers: ['core'],
+  enforcesSelinux: false,
   wrapperRuntime: 'docker',
   // Source: coreos-overlay, coreos-base/afterburn, files/coreos-metadata.service.
   metadata: {
@@ -81,7 +91,7 @@ export const CONTAINER_LINUX: Image = {
   releaseFile: '/usr/share/coreos/release',
   units: CONTAINER_LINUX_UNITS,
   absentUnits: ['afterburn.service'],
-  files: [],
+  files: OS_RELEASE,
   etcdDirectories: ['/var/lib/etcd', '/var/lib/etcd2'],
   runtimes: ['docker', 'rkt'],
   wrapperRuntime: 'rkt',
@@ -106,11 +116,13 @@ export const FEDORA_COREOS: Image = {
   },
   // Source: Fedora's packages setup, systemd-resolved, chrony and openssh-server.
   files: words(`/etc/hosts /etc/resolv.conf /etc/passwd /etc/group /etc/profile /etc/shells
-    /etc/chrony.conf /etc/ssh/sshd_config`),
+    /etc/chrony.conf /etc/ssh/sshd_config /etc/environment ${OS_RELEASE.join(' ')}`),
   etcdDirectories: [],
   writable: ['/usr/local'],
   hasImmutableRoot: true,
   runtimes: ['docker', 'podman'],
+  dockerUsers: [],
+  enforcesSelinux: true,
   wrapperRuntime: undefined,
   // Source: Afterburn, systemd/afterburn.service and its list of attributes.
   metadata: { unit: 'afterburn.service', files: ['/run/metadata/afterburn'], prefix: 'AFTERBURN' },

@@ -103,6 +103,7 @@ Environment=ETCD_DATA_DIR=/var/lib/etcd
 Environment=ETCD_SSL_DIR=/etc/ssl/certs
 ExecStart=/usr/lib/flatcar/etcd-wrapper $ETCD_OPTS
 ExecStop=/usr/bin/docker stop etcd-member
+ExecStopPost=/usr/bin/docker rm etcd-member
 [Install]
 WantedBy=multi-user.target
 `,

@@ -61,9 +61,17 @@ export interface RuntimeCall {
   readonly args: readonly string[]
 }
 
+/** The options before the verb that leave the containers the same. Others, such as `--host`, become the verb. */
+const GLOBAL_VALUE = /^(-l|--(log-level|config|cgroup-manager|events-backend|runtime))$/
+const GLOBAL_OPTION =
+  /^(-[Dl]|--(debug|syslog|log-level|config|cgroup-manager|events-backend|runtime))(=|$)/
+
 export function toRuntimeCall({ program, args }: Command): RuntimeCall | undefined {
   if (program !== 'docker' && program !== 'podman') return undefined
-  const [verb = '', ...rest] = args[0] === 'container' ? args.slice(1) : args
+  const words = [...args]
+  while (GLOBAL_OPTION.test(words[0] ?? ''))
+    words.splice(0, GLOBAL_VALUE.test(words[0] ?? '') ? 2 : 1)
+  const [verb = '', ...rest] = words[0] === 'container' ? words.slice(1) : words
   return { runtime: program, verb, args: rest }
 }
 
@@ -113,6 +121,8 @@ export interface Volume {
   readonly source: string | undefined
   /** True if what the container writes there outlives it. */
   readonly isPersistent: boolean
+  /** True if the runtime gives it a label of SELinux that lets the container use it. */
+  readonly isRelabelled?: boolean
   /** True for `-v`, whose missing source Docker creates. */
   readonly createsSource?: boolean
 }
@@ -123,9 +133,16 @@ export function listVolumes(options: readonly Option[]): readonly Volume[] {
     const isAnonymous = second?.startsWith('/') !== true
     // Podman's flag O mounts an overlay, which is discarded with the container.
     const isWritable = !flags.split(',').some((flag) => ['ro', 'readonly', 'O'].includes(flag))
+    const isRelabelled = flags.split(',').some((flag) => /^z$/i.test(flag))
     return isAnonymous
       ? { inside: first, source: undefined, isPersistent: false }
-      : { inside: second, source: first, isPersistent: isWritable, createsSource: true }
+      : {
+          inside: second,
+          source: first,
+          isPersistent: isWritable,
+          createsSource: true,
+          isRelabelled,
+        }
   })
   const long = valuesOf(options, '--mount').map((value) => {
     const fields = parseFields(value)
@@ -134,7 +151,13 @@ export function listVolumes(options: readonly Option[]): readonly Volume[] {
     const isReadOnly = ['true', '1'].includes(field('readonly', 'ro') ?? '')
     const isInMemory = /\btype=tmpfs\b/.test(value)
     const inside = field('target', 'dst', 'destination') ?? ''
-    return { inside, source, isPersistent: source !== undefined && !isReadOnly && !isInMemory }
+    const isPersistent = source !== undefined && !isReadOnly && !isInMemory
+    return {
+      inside,
+      source,
+      isPersistent,
+      isRelabelled: ['relabel', 'z', 'Z'].some((key) => fields.has(key)),
+    }
   })
   return [...short, ...long].filter(({ inside }) => inside.startsWith('/'))
 }

@@ -1,13 +1,19 @@
 // Decides whether a unit that etcd does not depend on could affect it all the same.
 
 import { readSetting } from '../../base/text/flag-variable.ts'
-import { imageOf } from '../image/image.ts'
+import { imageOf, listSpellings } from '../image/image.ts'
 import { canMean, listPaths, matchesGlob, overlaps } from '../image/paths.ts'
 import type { Command } from '../systemd/commands.ts'
 import { resolveSpecifiers } from '../systemd/specifiers.ts'
 import type { UnitDefinition } from '../systemd/unit.ts'
 import { readEffectiveSetting, unwrapEtcdContainer } from './container.ts'
-import { listVolumes, parseOptions, toHostPath, valuesOf } from './container-options.ts'
+import {
+  listVolumes,
+  parseOptions,
+  toHostPath,
+  toRuntimeCall,
+  valuesOf,
+} from './container-options.ts'
 import { toEtcdCommand } from './etcd-command.ts'
 import { listMainCommands, listUnitEtcds, SPECIFIERS, withOptionalFiles } from './setup.ts'
 
@@ -15,12 +21,7 @@ type Files = ReadonlyMap<string, string>
 type Units = readonly UnitDefinition[]
 
 export const isStockFile = (path: string, files: Files): boolean =>
-  [
-    '/etc/environment',
-    '/etc/os-release',
-    '/usr/lib/os-release',
-    ...imageOf(files).metadata.files,
-  ].includes(path)
+  ['/etc/environment', ...imageOf(files).files, ...imageOf(files).metadata.files].includes(path)
 
 /** Returns the data directories that the units set for etcd, as paths of the host. */
 export const listDataDirs = (units: Units, files: Files): readonly string[] =>
@@ -67,10 +68,9 @@ export const FIREWALL_UNIT = /^(ip6?tables|nftables)(-restore)?\.service$/
 
 /** Returns the paths of the host that a command names. Another container sees only its volumes. */
 function listHostPaths(command: Command, files: Files): readonly string[] {
-  const { program, args } = command
-  if (!['docker', 'podman'].includes(program) || args[0] !== 'run')
-    return listPaths(withScripts(command, files))
-  const { options, rest } = parseOptions(args.slice(1))
+  const call = toRuntimeCall(command)
+  if (call?.verb !== 'run') return listPaths(withScripts(command, files))
+  const { options, rest } = parseOptions(call.args)
   const volumes = listVolumes(options)
   return [
     ...volumes.flatMap(({ source }) => listPaths(source ?? '')),
@@ -109,10 +109,16 @@ export function matchInterference(etcdUnits: Units, files: Files): (command: Com
     return (
       STARTS_ETCD.test(text) ||
       KILLS_ETCD.test(text) ||
-      listHostPaths(command, files).some(isOwn) ||
-      hasCall(text, /(docker|podman) volume (rm|remove) .*/g, volumes) ||
+      listHostPaths(command, files).some((path) =>
+        listSpellings(imageOf(files), path).some(isOwn),
+      ) ||
+      hasCall(text, /(docker|podman)( -.*)? volume (rm|remove) .*/g, volumes) ||
       hasCall(text, /systemctl .*(start|stop|kill|mask|able) .*/g, unitNames) ||
-      hasCall(text, /(docker|podman)( container)? (restart|stop|kill|rm|pause) .*/g, containers)
+      hasCall(
+        text,
+        /(docker|podman)( -.*| container)? (restart|stop|kill|rm|pause) .*/g,
+        containers,
+      )
     )
   }
 }

@@ -6,8 +6,15 @@ import { showName, shown } from '../../base/text/shown.ts'
 import type { ConfigFilesWritten } from '../cloudinit/event.ts'
 import { isForIgnition } from '../cloudinit/user-data.ts'
 import { mayHaveOtherUnits } from '../ignition/image.ts'
-import { CONTAINER_LINUX, type Files, hasPath, imageOf } from '../image/image.ts'
-import { isWithin, listPaths } from '../image/paths.ts'
+import {
+  CONTAINER_LINUX,
+  type Files,
+  hasPath,
+  imageOf,
+  listSpellings,
+  OS_RELEASE,
+} from '../image/image.ts'
+import { isWithin, listPaths, parentOf } from '../image/paths.ts'
 import { EMPTY_SPECIFIERS } from '../systemd/specifiers.ts'
 import { isMasked, loadUnit, type UnitDefinition } from '../systemd/unit.ts'
 import { FILE_FLAGS, readEffectiveSetting, unwrapEtcdContainer } from './container.ts'
@@ -16,7 +23,8 @@ import { toEtcdCommand } from './etcd-command.ts'
 import { findRuntime } from './host-commands.ts'
 import { listDataDirs } from './interference.ts'
 import type { Omission } from './omission.ts'
-import { listMainCommands, SPECIFIERS, withOptionalFiles } from './setup.ts'
+import { listMainCommands, listUnitEtcds, SPECIFIERS, withOptionalFiles } from './setup.ts'
+import { findSettingFile } from './tls-files.ts'
 import { isNamedByScript, listAssignments, listCommands, mayChangePath } from './unit-commands.ts'
 
 /** Examines a unit that runs etcd. `related` has that unit and its dependencies. */
@@ -30,6 +38,10 @@ export function examinePreconditions(
     ...examineRuntime(unit, machine),
     ...examineRequirements(unit, related, machine),
     ...examineVolumes(unit, related, machine),
+    ...examineCertificates(unit, machine),
+    ...examineLabels(unit, machine.files),
+    ...examineSocket(unit, machine),
+    ...examineRelease(unit, machine.files),
     ...examineSpecifiers(unit, machine.files),
   ]
 }
@@ -85,7 +97,9 @@ function examinePermissions(
       return etcd.settingFiles?.find((one) => one.flag === flag)?.hostPath ?? path ?? []
     })
     const isIn = (path: string, directories: readonly string[]) =>
-      directories.some((one) => isWithin(path, one))
+      listSpellings(imageOf(files), path).some((spelling) =>
+        directories.some((one) => isWithin(spelling, one)),
+      )
     return [
       ...dataDirs.filter((path) => !isIn(path, own)),
       ...read.filter((path) => isIn(path, rootOnly) && !isIn(path, pathsOf(changed))),
@@ -188,6 +202,82 @@ function examineVolumes(
       item,
       what: shown`that a script creates ${item}, which ${unit.name} mounts,`,
       fix: 'Create it in the user-data, or with mkdir -p',
+    }))
+}
+
+function examineCertificates(
+  unit: UnitDefinition,
+  { files, omitted }: ConfigFilesWritten,
+): readonly Omission[] {
+  return listUnitEtcds(unit, files).flatMap(({ args, env, files: visible, settingFiles = [] }) => {
+    const configFile = visible?.get(readSetting('config-file', args, env) ?? '')
+    const urls = readEffectiveSetting('listen-client-urls', args, env, configFile) ?? ''
+    const isRead = (flag: string) =>
+      flag.startsWith('peer-') || (flag !== 'config-file' && urls.includes('https:'))
+    return settingFiles
+      .filter(
+        (one) => isRead(one.flag) && findSettingFile(one, { unit, files }, omitted) === 'unknown',
+      )
+      .map(({ hostPath = '' }) => showName(parentOf(hostPath)))
+      .map((item) => ({
+        item,
+        what: shown`that something puts etcd's certificates in ${item}`,
+        fix: 'Write them in the user-data, with any content',
+      }))
+  })
+}
+
+/** Source: podman-run(1), "Labeling Volume Mounts". Fedora's Docker runs with `--selinux-enabled`. */
+function examineLabels(unit: UnitDefinition, files: Files): readonly Omission[] {
+  const isRelaxed = /^SELINUX=(permissive|disabled)/m.test(files.get('/etc/selinux/config') ?? '')
+  if (!imageOf(files).enforcesSelinux || isRelaxed) return []
+  const lenient = withOptionalFiles(unit)
+  return listMainCommands(unit, files)
+    .flatMap((command) => unwrapEtcdContainer(command, lenient, files)?.unlabelled ?? [])
+    .map(showName)
+    .map((path) => ({
+      item: shown`selinux:${path}`,
+      what: shown`that SELinux lets the container use ${path}`,
+      fix: 'Add the option Z to its volume',
+    }))
+}
+
+/** Only root and the group docker can open the socket. A command with the prefix `+` or `!` runs as root. */
+function examineSocket(
+  unit: UnitDefinition,
+  { files, dockerUsers }: ConfigFilesWritten,
+): readonly Omission[] {
+  const assignments = listAssignments(unit, files)
+  const isAllowed =
+    ['', 'root', '0', ...imageOf(files).dockerUsers, ...dockerUsers].includes(unit.user) ||
+    assignments.some(
+      ({ key, value }) =>
+        (/^(Group|SupplementaryGroups)$/.test(key) && /(^| )(docker|root)( |$)/.test(value)) ||
+        (key === 'ExecStart' && /^[-@:]*[+!]/.test(value)),
+    )
+  if (isAllowed || unit.commands.every((line) => findRuntime(line, files) !== 'docker')) return []
+  return [
+    {
+      item: shown`/run/docker.sock`,
+      what: shown`the access of the user ${showName(unit.user)} to the socket of Docker`,
+      fix: 'Remove User=, or add that user to the group docker',
+    },
+  ]
+}
+
+/** The variables of the image's files, in which its releases differ. Source: os-release(5). */
+const RELEASE_VARIABLE =
+  /\$\{?((?:PRETTY_)?NAME|ID(?:_LIKE)?|VERSION(?:_\w+)?|(?:BUILD|VARIANT)_ID)\b/
+
+function examineRelease(unit: UnitDefinition, files: Files): readonly Omission[] {
+  const isUsed = unit.commands.some(({ words }) => RELEASE_VARIABLE.test(words.join(' ')))
+  return unit.environmentFiles
+    .map((entry) => showName(entry.replace(/^-/, '')))
+    .filter((path) => isUsed && OS_RELEASE.includes(path) && !files.has(path))
+    .map((item) => ({
+      item,
+      what: shown`the content of ${item}`,
+      fix: 'Write the value of its variable',
     }))
 }
 

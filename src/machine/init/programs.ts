@@ -1,9 +1,9 @@
 import { NEVER } from '../../base/time.ts'
 import { capabilitiesOf, isEtcdExecutable } from '../../base/version.ts'
-import type { ProcessId } from '../../sim/host/program.ts'
+import type { ProcessId, StartOptions } from '../../sim/host/program.ts'
 import type { InitSystem } from '../../sim/host/system.ts'
+import { readHostState } from '../image/host-state.ts'
 import { imageOf } from '../image/image.ts'
-import { baseName } from '../image/paths.ts'
 import type { Command } from '../systemd/commands.ts'
 import type { UnitDefinition } from '../systemd/unit.ts'
 import { parseTimeSpan } from '../systemd/words.ts'
@@ -12,7 +12,7 @@ import { applyCommand, findRuntime } from './host-commands.ts'
 import { itemOfProgram } from './omission.ts'
 import { loadUnits } from './setup.ts'
 import { STUB_PROGRAM, type StubOptions } from './stub-program.ts'
-import { mayChangePath } from './unit-commands.ts'
+import { findSettingFile } from './tls-files.ts'
 
 interface LaunchContext {
   readonly unit: UnitDefinition
@@ -60,9 +60,9 @@ export function startProgram(
     const options = {
       args: etcd.args,
       env,
-      files: new Map(etcd.files),
+      ...listFiles(etcd, { unit, files }, readHostState(system.disk).directories),
       hasAllFiles,
-      missingFiles: listMissingFiles(etcd, unit, files),
+      release: etcd.imageTag,
       localAddresses: usesDocker(unit, files) ? [DOCKER_BRIDGE] : [],
     }
     return system.spawn('etcd', executable, options, etcdVersion)
@@ -77,19 +77,20 @@ export function startProgram(
   return spawnStub(exists ? decideStubExit(command, type) : { code: EXIT_EXEC, inUs: 0 })
 }
 
-/** Returns the files that a container lacks: it has no volume for them, or the volume is another directory. */
-function listMissingFiles(
-  { settingFiles = [] }: EtcdCommand,
-  unit: UnitDefinition,
-  files: ReadonlyMap<string, string>,
-): readonly string[] {
-  const isElsewhere = (path: string) =>
-    !files.has(path) &&
-    [...files.keys()].some((other) => baseName(other) === baseName(path)) &&
-    !mayChangePath(path, unit, files)
-  return settingFiles
-    .filter(({ hostPath }) => hostPath === undefined || isElsewhere(hostPath))
-    .map(({ path }) => path)
+/** Returns the files that etcd sees, and those that it certainly lacks. `findSkipped` reports the uncertain ones. */
+function listFiles(
+  etcd: EtcdCommand,
+  host: Pick<LaunchContext, 'unit' | 'files'>,
+  links: readonly string[],
+): Pick<StartOptions, 'files' | 'missingFiles'> {
+  const files = new Map(etcd.files)
+  const missingFiles: string[] = []
+  for (const one of etcd.settingFiles ?? []) {
+    if (findSettingFile(one, host, links) === 'missing') missingFiles.push(one.path)
+    // Any certificate is valid, but the content of a configuration file matters.
+    else if (one.flag !== 'config-file' && !files.has(one.path)) files.set(one.path, '')
+  }
+  return { files, missingFiles }
 }
 
 /** The address of docker0, which exists once Docker runs. */
@@ -133,5 +134,5 @@ function decideStubExit({ program, args }: Command, type: string): StubOptions['
 export function executableExists(path: string, files: ReadonlyMap<string, string>): boolean {
   if (!path.startsWith('/') || /^\/(usr|bin|sbin|lib)\//.test(path) || files.has(path)) return true
   const directory = path.slice(0, path.lastIndexOf('/') + 1)
-  return [...files.values()].join('\n').split(directory).length > 2
+  return [...new Set(files.values())].join('\n').split(directory).length > 2
 }

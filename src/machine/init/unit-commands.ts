@@ -5,6 +5,7 @@ import { listPaths, overlaps } from '../image/paths.ts'
 import { type Command, expandCommand, parseCommands } from '../systemd/commands.ts'
 import { listConfiguredUnits, listUnitFiles, type UnitDefinition } from '../systemd/unit.ts'
 import { type Assignment, parseUnitFile } from '../systemd/unit-file.ts'
+import { toRuntimeCall } from './container-options.ts'
 import { toEtcdCommand } from './etcd-command.ts'
 import { withScripts } from './interference.ts'
 import { loadUnits, SPECIFIERS, withOptionalFiles } from './setup.ts'
@@ -13,8 +14,13 @@ type Units = readonly UnitDefinition[]
 
 export const HARMLESS_COMMAND = /^(mkdir|chown|chmod|echo|true|sleep)( |$)/
 /** Harmless around the start of etcd, but not in another unit that acts on a running etcd. */
-export const CONTAINER_UPKEEP =
-  /^(docker|podman|rkt)( container| image)?( -\S+)* (pull|fetch|stop|kill|rm|gc)( |$)/
+export function isContainerUpkeep(command: Command): boolean {
+  const call = toRuntimeCall(command)
+  return call === undefined
+    ? command.program === 'rkt' &&
+        /^(image )?(-\S+ )*(fetch|stop|rm|gc)( |$)/.test(command.args.join(' '))
+    : /^(image )?(pull|stop|kill|rm)( |$)/.test([call.verb, ...call.args].join(' '))
+}
 export const SYSTEM_PROGRAM = /^((\/usr)?\/s?bin\/)?[^/]+$/
 
 /** Returns `roots` and all that they pull in or wait for, whichever side declares it. */
@@ -73,7 +79,7 @@ export function isLeftToSkipped(
         if (!files.get(path) && !SYSTEM_PROGRAM.test(path) && related.includes(other.name))
           return true
         const text = [program, ...args].join(' ')
-        const isKnown = HARMLESS_COMMAND.test(text) || CONTAINER_UPKEEP.test(text)
+        const isKnown = HARMLESS_COMMAND.test(text) || isContainerUpkeep(command)
         return (files.has(path) || !isKnown) && matches(withScripts(command, files))
       }),
   )

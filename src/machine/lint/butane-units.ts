@@ -2,7 +2,13 @@ import { showName, showSetting } from '../../base/text/shown.ts'
 import { stringField, structField, structListField, type TypedStruct } from '../cloudinit/decode.ts'
 import type { ButanePath } from '../ignition/butane-report.ts'
 import { isEnabled, listOmissions, rootPath, UNIT_DIRECTORY } from '../ignition/files.ts'
-import { findWriteErrors, listBootFiles, listNodes, mayHaveOtherUnits } from '../ignition/image.ts'
+import {
+  findWriteErrors,
+  indexFiles,
+  listBootFiles,
+  listNodes,
+  mayHaveOtherUnits,
+} from '../ignition/image.ts'
 import type { Image } from '../image/image.ts'
 import { baseName, findVolatileParent } from '../image/paths.ts'
 import { loadUnit, type UnitDefinition } from '../systemd/unit.ts'
@@ -22,7 +28,7 @@ export function lintButaneUnits(
   options: EtcdLintOptions,
 ): readonly UnitIssue[] {
   const units = structListField(structField(config, 'systemd'), 'units')
-  const files = new Map(listBootFiles(config, image).map(({ path, content }) => [path, content]))
+  const files = indexFiles(listBootFiles(config, image), image)
   const { omitted, configs } = listOmissions(config, files)
   const isWritten = (unit: string) =>
     mayHaveOtherUnits({ omitted, configs }, files) || omitted.map(baseName).includes(unit)

@@ -19,6 +19,8 @@ export interface StartOptions {
   readonly hasAllFiles?: boolean
   /** Paths that are known not to exist, as outside the volumes of a container. Default: none. */
   readonly missingFiles?: readonly string[]
+  /** The tag of the program's container image, such as `3.4.10`. Default: none. */
+  readonly release?: string | undefined
   /** Further addresses to which the process can bind, and at which no other host reaches it. Default: none. */
   readonly localAddresses?: readonly string[]
 }

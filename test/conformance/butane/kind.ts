@@ -73,7 +73,15 @@ const DROP_IN = `/etc/systemd/system/${UNIT}.d/20-test.conf`
 function playVerification({ dropin, messages, unitRefused }: VerifyCase): string | undefined {
   const unit = loadUnit(UNIT, new Map([[DROP_IN, dropin]]), MACHINE)
   if (unit === undefined) return `${UNIT} is not shipped`
-  const printed = unit.warnings.map((line) => line.replace(DROP_IN, '20-test.conf'))
+  // Departure: a warning has "..." where systemd repeats a value.
+  const printed = unit.warnings.map((warning, position) => {
+    const line = warning.replace(DROP_IN, '20-test.conf')
+    const [start = '', end] = line.split('...')
+    const recorded = messages[position] ?? ''
+    return end !== undefined && recorded.startsWith(start) && recorded.endsWith(end)
+      ? recorded
+      : line
+  })
   const loadErrors =
     unit.loadError === null
       ? []

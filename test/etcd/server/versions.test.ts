@@ -267,11 +267,11 @@ ${lines.map((line) => `            ${line}\n`).join('')}`
   test('a scenario is warned about the flags and variables of its members', () => {
     expect(
       lint(
-        'etcd-version: "3.4"\ncluster: { size: 1, flags: [--tls-min-version=TLS1.3] }\nduration: 1s\nsteps: []',
+        'etcd-version: "3.4"\ncluster: { size: 1, flags: [--socket-reuse-port] }\nduration: 1s\nsteps: []',
       ),
     ).toEqual([
       expect.stringContaining(
-        '--tls-min-version is valid in etcd 3.5 to 3.7; this run simulates 3.4.23',
+        '--socket-reuse-port is valid in etcd 3.5 to 3.7; this run simulates 3.4.23',
       ),
     ])
   })

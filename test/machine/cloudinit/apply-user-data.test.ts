@@ -67,6 +67,7 @@ Environment="ETCD_PEER_ADDR=10.10.10.1:7001"
         },
       ],
       createdUsers: [],
+      dockerUsers: [],
       rootOnly: [],
       unmasked: ['etcd', 'etcd2', 'fleet', 'locksmithd'].map(
         (name) => `/run/systemd/system/${name}.service`,

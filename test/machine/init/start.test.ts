@@ -2,13 +2,14 @@
 
 import { describe, expect, test } from 'vitest'
 import { stringify } from 'yaml'
+import { findAssumptions } from '../../../src/harness/scenario/errors/warnings.ts'
 import { lintDocument } from '../../../src/harness/scenario/lint-document.ts'
 import { runScenario, scenario } from '../../../src/index.ts'
 
 type Step = NonNullable<Parameters<typeof scenario>[0]['steps']>[number]
 
 const IMAGE = 'quay.io/coreos/etcd:v3.5.30'
-const VOLUME = '--net=host -v /var/lib/etcd:/data'
+const VOLUME = '--net=host -v /var/lib/etcd:/data:Z'
 const ETCD = 'ExecStart=/usr/bin/etcd --data-dir=/var/lib/etcd'
 const MKDIR = 'ExecStartPre=/usr/bin/mkdir -p /var/lib/etcd'
 const TLS = (folder: string) => `--peer-cert-file=${folder}/a.crt --peer-key-file=${folder}/a.key`
@@ -123,6 +124,26 @@ const withEnvironment = (text: string, kv: string) => ({ kv, files: [file('/etc/
 const forking = (verb: string): Machine => ({
   kv: `Type=forking\nTimeoutSec=3\n${podman('--name kv').replace('ExecStart=/usr/bin/podman run', 'ExecStartPre=/usr/bin/podman create')}\nExecStart=/usr/bin/podman ${verb} kv`,
   variant: 'fcos',
+})
+const mounted = (files: readonly object[], source = '/srv/tls'): Machine => ({
+  kv: docker(`-v ${source}:/tls:Z`, `etcd ${TLS('/tls')}`),
+  files,
+})
+const killedMember = (name: string): Machine => {
+  const contents = `[Service]\nType=simple\nRestartSec=1\nExecStart=\n${docker(`--name ${name}`)}`
+  return {
+    kv: 'ExecStart=/usr/bin/sleep infinity',
+    units: [
+      { name: 'etcd-member.service', enabled: true, dropins: [{ name: 'a.conf', contents }] },
+    ],
+    steps: [{ at: '4s', kill: 'm1' }],
+  }
+}
+const withClevis = (version: string): Machine => ({
+  userData: `${toUserData({}).replace('1.1.0', version)}storage: { luks: [{ name: a, device: /dev/a, clevis: { tpm2: true } }] }`,
+})
+const withTls12 = (release: string): Machine => ({
+  kv: docker('', 'etcd --tls-min-version=TLS1.2').replace('3.5.30', release),
 })
 const ON_BRIDGE = `${ETCD} --listen-client-urls=http://172.17.0.1:2379,http://10.10.10.1:2379 --advertise-client-urls=http://10.10.10.1:2379`
 const BAD = 'ETCD_HEARTBEAT_INTERVAL=x'
@@ -362,11 +383,113 @@ const PAIRS: readonly (readonly [string, Machine, Machine])[] = [
       ),
     },
   ],
+  [
+    'open /srv/tls/a.key: no such file',
+    mounted([file('/srv/tls/a.crt'), file('/srv/tls/a-key.pem')]),
+    mounted([file('/srv/tls/a.crt'), file('/srv/tls/a.key')]),
+  ],
+  [
+    'open /var/srv/tls/a.key: no such file',
+    { ...mounted([file('/srv/tls/a.crt')], '/var/srv/tls'), variant: 'fcos' },
+    {
+      ...mounted([file('/srv/tls/a.crt'), file('/srv/tls/a.key')], '/var/srv/tls'),
+      variant: 'fcos',
+    },
+  ],
+  [
+    'Failed to load environment files',
+    { kv: `EnvironmentFile=/var/opt/a\n${ETCD}`, files: [file('/opt/a')] },
+    { kv: `EnvironmentFile=/var/opt/a\n${ETCD}`, files: [file('/opt/a')], variant: 'fcos' },
+  ],
+  [
+    'Failed to load environment files',
+    { kv: `EnvironmentFile=/etc/environment\n${ETCD}` },
+    { kv: `EnvironmentFile=/etc/environment\n${ETCD}`, variant: 'fcos' },
+  ],
+  [
+    'Failed to load environment files',
+    { kv: `EnvironmentFile=/etc/release\n${ETCD}` },
+    { kv: `EnvironmentFile=/etc/os-release\n${ETCD}` },
+  ],
+  [
+    'overwrite is false',
+    { files: [file('/etc/os-release')] },
+    { files: [file('/etc/security/limits.conf')] },
+  ],
+  [
+    '"/kv" is already in use',
+    { kv: `ExecStartPre=-/bin/docker -l error rm -f a\n${docker('--name kv')}`, steps: POWER_LOSS },
+    {
+      kv: `ExecStartPre=-/bin/docker -l error rm -f kv\n${docker('--name kv')}`,
+      steps: POWER_LOSS,
+    },
+  ],
+  ['"/kv" is already in use', killedMember('kv'), killedMember('etcd-member')],
+  ['clevis is not supported', withClevis('1.1.0'), withClevis('1.2.0-experimental')],
+  ['not defined: -tls-min-version', withTls12('3.4.24'), withTls12('3.4.25')],
 ]
 
 test.each(PAIRS)('etcd fails with "%s" (%#)', (line, broken, working) => {
   expect(boot(broken)).toMatchObject({ isHealthy: false, journal: expect.stringContaining(line) })
   expect(boot(working)).toMatchObject({ isHealthy: true, items: [] })
+})
+
+const AS_KV = `User=kv\n${docker('')}`
+const UNLABELLED = podman('').replace(':Z', '')
+const RELEASE = `EnvironmentFile=/etc/os-release\n${ETCD} --name=\${VERSION_ID}a`
+const ERASE = (path: string) => ({
+  kv: ETCD.replace('/var/lib', '/srv'),
+  variant: 'fcos' as const,
+  units: [{ name: 'a.service', contents: `[Service]\nExecStart=/bin/rm -r ${path}` }],
+})
+
+test.each<readonly [item: string, uncertain: Machine, certain: Machine]>([
+  ['/run/docker.sock', { kv: AS_KV }, { kv: AS_KV, users: [{ name: 'kv', groups: ['docker'] }] }],
+  ['/run/docker.sock', { kv: AS_KV }, { kv: `Group=docker\n${AS_KV}` }],
+  [
+    'selinux:/var/lib/etcd',
+    { kv: UNLABELLED, variant: 'fcos' },
+    { kv: docker('').replace(':Z', '') },
+  ],
+  [
+    'selinux:/var/lib/etcd',
+    { kv: docker('').replace(':Z', ''), variant: 'fcos' },
+    { kv: UNLABELLED.replace(' run ', ' run --privileged '), variant: 'fcos' },
+  ],
+  ['/srv/tls', mounted([]), mounted([file('/srv/tls/a.crt'), file('/srv/tls/a.key')])],
+  ['/etc/os-release', { kv: RELEASE }, { kv: RELEASE.replace('VERSION_ID', 'OTHER') }],
+  ['a.service', ERASE('/var/srv/etcd'), ERASE('/var/srv/other')],
+])('%s is an item only where the outcome is uncertain (%#)', (item, uncertain, certain) => {
+  expect(boot(uncertain)).toMatchObject({ isHealthy: true, items: [item] })
+  expect(boot(certain)).toMatchObject({ isHealthy: true, items: [] })
+})
+
+test("the wrapper's mount has the certificates that an accepted helper writes", () => {
+  const contents =
+    '[Service]\nType=oneshot\nExecStart=/usr/bin/openssl req -out /srv/tls/a.crt -keyout /srv/tls/a.key'
+  const { kv } = wrapper('Environment=ETCD_SSL_DIR=/srv/tls')
+  const units = [{ name: 'a.service', contents }]
+
+  expect(
+    boot({
+      kv: `${kv}\n[Unit]\nRequires=a.service\nAfter=a.service`,
+      units,
+      accepted: ['a.service'],
+    }),
+  ).toMatchObject({ isHealthy: true, items: [] })
+})
+
+test('only a proxy that etcd gets is an assumption', () => {
+  const PROXY = 'Environment=HTTPS_PROXY=http://a:1'
+  const codesOf = (machine: Machine) =>
+    findAssumptions(
+      'a',
+      scenario({ cluster: { size: 1, 'user-data': toUserData(machine) }, duration: '1s' }),
+    ).map(({ code }) => code)
+  const updater = { name: 'a.service', contents: `[Service]\n${PROXY}\nExecStart=/bin/true` }
+
+  expect(codesOf({ kv: `${PROXY}\n${ETCD}` })).toEqual(['SCENARIO_PROXY_ASSUMED'])
+  expect(codesOf({ units: [updater] })).toEqual([])
 })
 
 describe('what is not certain is skipped, and fails nothing else', () => {

@@ -24,7 +24,7 @@ import {
 } from './config-check.ts'
 import { type ConfigFileError, parseConfigFile } from './config-file.ts'
 import { applyNewSpellings } from './feature-gates.ts'
-import { ALL_FLAGS, type FlagSpec, flagsOf, gatesOf } from './flag-table.ts'
+import { ALL_FLAGS, type FlagSpec, flagsOf, flagsOfRelease, gatesOf } from './flag-table.ts'
 import {
   getSetting,
   getUrlsSetting,
@@ -139,6 +139,8 @@ export type ConfigResult =
 
 /** The arguments, environment and files that a process starts with. */
 export interface ConfigSources {
+  /** The tag of etcd's image, if it has one. */
+  readonly release?: string | undefined
   readonly etcdVersion: EtcdVersion
   readonly args: readonly string[]
   /** Environment variables, in the process's order. */
@@ -190,7 +192,7 @@ const PROCESSORS = 2
  */
 export function parseEtcdConfig(sources: ConfigSources): ConfigResult {
   const profile = profileOf(sources)
-  const flags = parseEtcdFlags(sources.args, flagsOf(profile.version))
+  const flags = parseEtcdFlags(sources.args, flagsOfRelease(profile.version, sources.release))
   const usage = toOutputLines('stderr', ETCD_USAGE)
   // Departure: the help text omits the list of flags.
   if (flags.kind === 'help') return { kind: 'exits', code: 0, lines: [...flags.lines, ...usage] }

@@ -1,6 +1,6 @@
 import { variableOf } from '../../../base/text/flag-variable.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
-import { capabilitiesOf, type EtcdVersion, V3_VERSIONS } from '../../../base/version.ts'
+import { capabilitiesOf, type EtcdVersion, isNewer, V3_VERSIONS } from '../../../base/version.ts'
 
 /**
  * How much of a flag or feature gate the simulator implements. A run warns about each
@@ -180,8 +180,17 @@ const FLAGS_3_4: readonly FlagRow[] = [
   ...IGNORED.map((name): FlagRow => [name, { kind: 'ignored' }, '', 'logs-or-resources']),
 ]
 
+/** The flags that 3.4 gained after the simulated release, by the first release. Source: etcd, etcdmain/config.go. */
+const LATER_IN_3_4: readonly (readonly [release: string, row: FlagRow])[] = [
+  ['3.4.25', ['listen-client-http-urls', URLS, '', 'not-simulated']],
+  ['3.4.25', ['tls-max-version', TEXT, '', 'not-simulated']],
+  ['3.4.25', ['tls-min-version', TEXT, 'TLS1.2', 'not-simulated']],
+  ['3.4.31', ['next-cluster-version-compatible', SWITCH, 'false', 'not-simulated']],
+]
+
 /** Source: etcd v3.5.30, etcdmain/config.go, newConfig. */
 const REMOVED_IN_3_5 = [
+  'next-cluster-version-compatible',
   'debug',
   'experimental-backend-bbolt-freelist-type',
   'log-output',
@@ -323,7 +332,7 @@ function changeFlags(
   return new Map([...byName].sort(([a], [b]) => (a < b ? -1 : 1)))
 }
 
-const V3_4 = changeFlags(new Map(), [], FLAGS_3_4)
+const V3_4 = changeFlags(new Map(), [], [...FLAGS_3_4, ...LATER_IN_3_4.map(([, row]) => row)])
 const V3_5 = changeFlags(V3_4, REMOVED_IN_3_5, NEW_IN_3_5)
 const V3_6 = changeFlags(V3_5, REMOVED_IN_3_6, NEW_IN_3_6)
 const EXPERIMENTAL = [...V3_6.keys()].filter((name) => name.startsWith('experimental-'))
@@ -343,6 +352,13 @@ const TABLES: Readonly<Record<EtcdVersion, FlagTable>> = {
 
 /** Returns the flags of a version of the 3.x server. Returns none for etcd 0.4. */
 export const flagsOf = (version: EtcdVersion): FlagTable => TABLES[version]
+
+/** Returns the flags of a version, without those that are newer than the release which a container's tag names. */
+export function flagsOfRelease(version: EtcdVersion, release = ''): FlagTable {
+  const later = LATER_IN_3_4.filter(([first]) => /\.\d+\./.test(release) && isNewer(first, release))
+  const names = later.map(([, [name]]) => name)
+  return names.length === 0 ? flagsOf(version) : changeFlags(flagsOf(version), names, [])
+}
 
 /** Returns the feature gates that `--feature-gates` accepts. */
 export function gatesOf(flags: FlagTable): readonly GateSpec[] {

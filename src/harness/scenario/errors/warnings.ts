@@ -1,5 +1,6 @@
 import { hostOf, isLocalAddress } from '../../../base/address.ts'
 import type { Issue } from '../../../base/errors.ts'
+import { readSetting } from '../../../base/text/flag-variable.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import {
   capabilitiesOf,
@@ -16,7 +17,7 @@ import { withoutTrigger } from '../../../world/actions/triggers.ts'
 import type { MachineConfig } from '../../../world/config.ts'
 import { extraDiscoveryHosts } from '../../../world/hosts.ts'
 import { findDiscoveryUrls } from '../discovery-address.ts'
-import { listLaunches, mayServeV2 } from '../launches.ts'
+import { type Launch, listLaunches, mayServeV2 } from '../launches.ts'
 import type { Scenario } from '../scenario.ts'
 
 /**
@@ -85,8 +86,12 @@ export function findAssumptions(file: string, scenario: Scenario): readonly Issu
   const starts = actions.filter(
     ({ kind }) => kind === 'start' || kind === 'boot' || kind === 'reboot',
   )
-  const settings = JSON.stringify([scenario.machines, starts])
   const launches = listLaunches(scenario)
+  // Of user-data, only what reaches etcd counts.
+  const settings = JSON.stringify(
+    [scenario.machines, starts, launches.map(listSettings)],
+    (key, value: unknown) => (key === 'userData' ? undefined : value),
+  )
   const tags = [...new Set(launches.flatMap(({ imageTag }) => imageTag ?? []))]
   const releases = [...new Set(tags.map(describeSubstitution))].flatMap((message) =>
     message === undefined
@@ -107,6 +112,12 @@ export function findAssumptions(file: string, scenario: Scenario): readonly Issu
     ...findUnversionedImages(tags),
   ].map(({ code, message, hint }) => ({ severity: 'warning', code, file, message, hint }))
 }
+
+const listSettings = ({ args, env, files }: Launch) => [
+  args,
+  [...env.keys()],
+  files?.get(readSetting('config-file', args, env) ?? ''),
+]
 
 /** Reports the image tags, such as `latest`, that select none of the simulated versions. */
 function findUnversionedImages(tags: readonly string[]) {
