@@ -5,8 +5,10 @@ import { constants, gunzipSync, gzipSync } from 'node:zlib'
 import fc from 'fast-check'
 import { stringify } from 'yaml'
 
-/** Each secret has this word. */
-export const MARK = 'zqleak'
+/** Each secret begins with this word, which nothing distinguishes from any other. */
+export const MARK = 'marmalade'
+
+export const PROXY = `http://me:${MARK}@proxy.example`
 
 interface Piece {
   readonly files?: Readonly<Record<string, string>>
@@ -17,11 +19,10 @@ interface Piece {
   readonly helper?: string
 }
 
-/** `word` is a secret that looks like any other word, and `token` is one that looks random. */
-const listPieces = (word: string, token: string): readonly Piece[] => [
+const listPieces = (word: string): readonly Piece[] => [
   {
     files: {
-      '/etc/ssl/etcd/a.key': `-----BEGIN EC PRIVATE KEY-----\n/${token}+x\n${word}==\n-----END EC PRIVATE KEY-----\n`,
+      '/etc/ssl/etcd/a.key': `-----BEGIN EC PRIVATE KEY-----\n/${word}+x\n${word}==\n-----END EC PRIVATE KEY-----\n`,
     },
   },
   { files: { '/etc/notes': word, '/root/.netrc': `machine a login b password ${word}\n` } },
@@ -29,7 +30,7 @@ const listPieces = (word: string, token: string): readonly Piece[] => [
   { files: { '/etc/other.env': `ANYTHING=${word}\n` }, helper: 'EnvironmentFile=/etc/other.env' },
   {
     files: {
-      '/etc/etcd.env': `# was ${word}\nETCD_ROOT_PASSWORD="${word} ${word}"\nVAULT_TOKEN=${word}\nSTRIPE=${token}\nPEM='a\n${token}'\nETCD_SNAPSHOT_COUNT=500\n`,
+      '/etc/etcd.env': `# was ${word}\nETCD_ROOT_PASSWORD="${word} ${word}"\nVAULT_TOKEN=${word}\nSTRIPE=${word}\nPEM='a\n${word}'\nETCD_SNAPSHOT_COUNT=500\n`,
     },
     etcd: 'EnvironmentFile=/etc/etcd.env',
   },
@@ -49,7 +50,7 @@ const listPieces = (word: string, token: string): readonly Piece[] => [
   },
   { etcd: `ExecStartPre=/usr/bin/docker login -u ci -p ${word} r.example` },
   { etcd: `ExecStartPre=/bin/sh -c 'echo ${word} | docker login --password-stdin r.example'` },
-  { etcd: `ExecStartPre=/usr/bin/register ${token} https://hooks.example/${token}` },
+  { etcd: `ExecStartPre=/usr/bin/register ${word} https://hooks.example/${word}` },
   { etcd: `ExecStartPost=/usr/bin/etcdctl --user root:${word} user add app:${word}` },
   { etcd: `SetCredential=db:${word}` },
   { flags: `--discovery-user me --discovery-password ${word}` },
@@ -59,6 +60,24 @@ const listPieces = (word: string, token: string): readonly Piece[] => [
   },
   { helper: `ExecStartPre=/usr/bin/docker run --rm -e ANY=${word} -e "B=${word} ${word}" agent` },
   { helper: `ExecStartPre=/usr/bin/etcdctl put password ${word}` },
+  { etcd: `ExecStop=/usr/bin/notify ${word}\nExecReload=/usr/bin/notify ${word}\nX-Note=${word}` },
+  { etcd: `Environment=COLOUR=${word} ETCD_FLAVOUR=${word}\nSyslogIdentifier=${word}` },
+  { etcd: `ExecStartPre=-/usr/bin/podman run --rm -e COLOUR=${word} agent ${word}` },
+  {
+    flags: `--initial-advertise-peer-urls http://10.0.0.1:2380 --discovery-proxy ${PROXY}`,
+  },
+  { helper: `ExecStartPre=/bin/sh -c 'echo ${word} > /var/lib/etcd/note'` },
+  {
+    files: {
+      '/etc/systemd/network/10.network': `[Match]\nName=eth0\n[WireGuard]\nPrivateKey=${word}\n`,
+    },
+  },
+  {
+    files: {
+      '/etc/sysctl.d/a.conf': `kernel.domainname = ${word}\n`,
+      '/etc/profile.d/a.sh': `export A=${word}\n`,
+    },
+  },
 ]
 
 const ENCODINGS = ['plain', 'percent', 'base64', 'gzip'] as const
@@ -82,7 +101,7 @@ export const recipes = (format: Recipe['format']): fc.Arbitrary<Recipe> =>
   fc.record({
     format: fc.constant(format),
     pieces: fc.uniqueArray(
-      fc.tuple(fc.nat(listPieces('', '').length - 1), fc.constantFrom(...ENCODINGS)),
+      fc.tuple(fc.nat(listPieces('').length - 1), fc.constantFrom(...ENCODINGS)),
       { selector: ([position]) => position, minLength: 6, size: 'max', maxLength: 16 },
     ),
     hasDropIn: fc.boolean(),
@@ -92,9 +111,9 @@ const pack = (text: string, encoding: string) =>
   (encoding === 'gzip' ? gzipSync(text) : Buffer.from(text)).toString('base64')
 
 /** Returns text, or gzip data with one character per byte. */
-export function writeUserData({ format, pieces, hasDropIn }: Recipe, variant = 'a'): string {
+export function writeUserData({ format, pieces, hasDropIn }: Recipe, variant = ''): string {
   const word = MARK + variant
-  const all = listPieces(word, `${word}7Xk2P`)
+  const all = listPieces(word)
   const chosen = pieces.map(([position, encoding]) => ({ ...all[position], encoding }))
   const join = (key: 'etcd' | 'flags' | 'helper', separator = '\n') =>
     chosen.flatMap((piece) => piece[key] ?? []).join(separator)
@@ -119,7 +138,8 @@ export function writeUserData({ format, pieces, hasDropIn }: Recipe, variant = '
     return `#!/bin/sh\n${[...files, ...units].map(({ text }) => `cat <<END\n${text}\nEND\n`).join('')}`
   if (format === 'cloud-config' || format === 'gzip') {
     const config = {
-      users: [{ name: 'core', passwd: `$6$${word}` }],
+      users: [{ name: 'core', passwd: `$6$${word}`, gecos: word }],
+      ssh_authorized_keys: [`ssh-rsa ${word} ${word}`],
       write_files: files.map(({ path, text, encoding }) =>
         encoding === 'base64' || encoding === 'gzip'
           ? {
@@ -166,7 +186,14 @@ export function writeUserData({ format, pieces, hasDropIn }: Recipe, variant = '
       ...(hasDropIn && { config: { [isOld ? 'append' : 'merge']: others } }),
     },
     passwd: {
-      users: [{ name: 'core', [isButane ? 'password_hash' : 'passwordHash']: `$6$${word}` }],
+      users: [
+        {
+          name: 'core',
+          gecos: word,
+          [isButane ? 'password_hash' : 'passwordHash']: `$6$${word}`,
+          [isButane ? 'ssh_authorized_keys' : 'sshAuthorizedKeys']: [`ssh-rsa ${word} ${word}`],
+        },
+      ],
     },
     storage: {
       files: [
@@ -195,9 +222,29 @@ export function writeUserData({ format, pieces, hasDropIn }: Recipe, variant = '
     : `${JSON.stringify(config, null, hasDropIn ? 2 : 0)}\n`
 }
 
+/** A character that is left out, doubled or replaced, or a line with another indentation. */
+export const typingErrors = fc.record({
+  position: fc.noBias(fc.nat(2 ** 20)),
+  kind: fc.constantFrom('omit', 'omit', 'outdent', 'indent', ...':=" \'{}[],-#|&*!\t\\'),
+})
+
+/** Leaves the secrets themselves intact, so that they can be found. */
+export function mistype(
+  text: string,
+  { position, kind }: { position: number; kind: string },
+): string {
+  const pattern = kind.endsWith('dent') ? /^ +/gm : /[^\w ]|(?<=\S) |^ /gm
+  const matches = [...text.matchAll(pattern)]
+  const { index = 0, 0: found = '' } = matches[position % matches.length] ?? {}
+  const typed =
+    { omit: '', outdent: found.slice(1 + (position % found.length)), indent: `${found} ` }[kind] ??
+    kind
+  return text.slice(0, index) + typed + text.slice(index + found.length)
+}
+
 /** Returns the text around each secret in bytes, also inside base64 and gzip. */
 export function findSecrets(bytes: string, depth = 0): readonly string[] {
-  const found = [...bytes.matchAll(new RegExp(MARK, 'g'))].map(({ index }) =>
+  const found = [...bytes.matchAll(new RegExp(MARK, 'gi'))].map(({ index }) =>
     bytes.slice(Math.max(0, index - 60), index + 20),
   )
   if (depth === 3) return found
@@ -208,7 +255,7 @@ export function findSecrets(bytes: string, depth = 0): readonly string[] {
       ),
       depth + 1,
     )
-  const blobs = bytes.match(/(?<=base64,|content: |content: \\?")[\w+/]{8,}/g) ?? []
+  const blobs = bytes.match(/(?<=base64,|content: |content: \\?"|"trace":")[\w+/]{8,}/g) ?? []
   return [
     ...found,
     ...blobs.flatMap((blob) =>

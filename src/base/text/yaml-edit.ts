@@ -1,7 +1,6 @@
 // Edits YAML as text, so that everything else keeps its spelling, quotes and layout. An edit of an
 // unusual layout may give invalid YAML, so the caller must parse the result.
 
-import { toEscape } from './escape.ts'
 import { createSourceText } from './source.ts'
 import { findYamlEntry, parseYaml, type YamlNode, type YamlPath } from './yaml.ts'
 
@@ -95,58 +94,4 @@ export function appendYaml(text: string, key: string, item: string): string {
   const indent = /^ */.exec(text.slice(lineStart(text, last.at.from)))?.[0]
   const after = nextLine(text, end)
   return `${text.slice(0, after).trimEnd()}\n${indent}- ${item}\n${text.slice(after)}`
-}
-
-/** The offsets of a scalar as it is written, with its present and its new value. */
-export interface ScalarEdit {
-  readonly from: number
-  readonly to: number
-  readonly text: string
-  readonly value: string
-}
-
-/**
- * Replaces scalars, and keeps the number of each line.
- *
- * @param edits - In the order of the text.
- * @param changeRest - Changes the text between the scalars, and the header of each block scalar.
- */
-export function replaceScalars(
-  document: string,
-  edits: readonly ScalarEdit[],
-  changeRest = (text: string) => text,
-): string {
-  let copied = 0
-  const parts = edits.map(({ from, to, text, value }) => {
-    const before = changeRest(document.slice(copied, from))
-    copied = to
-    const written = document.slice(from, to).replace(/^[|>].*/, changeRest)
-    return before + (value === text ? written : formatLike(written, text, value))
-  })
-  return parts.join('') + changeRest(document.slice(copied))
-}
-
-/** A line break of YAML 1.1 other than LF and CRLF. */
-const OTHER_LINE_BREAK = /\r(?!\n|$)|[\x85\u2028\u2029]/
-
-function formatLike(written: string, text: string, value: string): string {
-  const [header = '', ...lines] = written.split('\n')
-  const [before, after] = [text.split('\n'), value.split('\n')]
-  const isPrintable = !/(?![\t\n])[\p{Cc}\p{Cs}]/u.test(value)
-  const hasSameLines = before.length === after.length && !OTHER_LINE_BREAK.test(written)
-  if (header.startsWith('|') && hasSameLines && isPrintable) {
-    const first = before.findIndex((line) => line !== '')
-    const indent = ' '.repeat(
-      (lines[first]?.replace(/\r$/, '').length ?? 0) - (before[first]?.length ?? 0),
-    )
-    const changed = lines.map((line, at) =>
-      before[at] === after[at]
-        ? line
-        : after[at] && indent + after[at] + (line.endsWith('\r') ? '\r' : ''),
-    )
-    return [header, ...changed].join('\n')
-  }
-  const isPlain = written === text && /^(0|[a-z][\w./-]*)$/i.test(value)
-  const quoted = JSON.stringify(value).replace(/[\x7f-\x9f]/g, toEscape)
-  return (isPlain ? value : quoted) + written.replace(/[^\r\n]/g, '')
 }

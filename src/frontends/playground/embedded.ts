@@ -2,7 +2,7 @@
 
 import type { RunFailure } from '../../harness/engine/failure.ts'
 import type { ReportRow } from './report/page-report.ts'
-import type { RunSpec } from './run-spec.ts'
+import type { RunFiles } from './run-spec.ts'
 
 /** The ID of the script element. */
 export const EMBEDDED_ID = 'embedded-content'
@@ -21,7 +21,7 @@ export interface EmbeddedContent {
 }
 
 /** A user's scenario or trace. */
-export interface CustomScenario extends Pick<RunSpec, 'file' | 'edits' | 'trace'> {
+export interface CustomScenario extends RunFiles {
   readonly name: string
   readonly title: string
 }

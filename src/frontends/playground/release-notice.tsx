@@ -2,23 +2,28 @@ import { signal } from '@preact/signals'
 import { describeOtherRelease } from '../../base/release.ts'
 import type { Link } from './link.ts'
 import type { RunSpec } from './run-spec.ts'
-import { RELEASE, runSpec } from './state.ts'
+import { currentRun, RELEASE, runSpec } from './state.ts'
 
 const notice = signal<{ readonly text: string; readonly scenarioName: string } | null>(null)
 
 /** Prepares the notice for a link that is being opened. A trace is not simulated again, and needs none. */
 export function noteRelease({ release }: Link, { scenarioName, trace }: RunSpec): void {
   const text = release && trace === undefined && describeOtherRelease('This link', release, RELEASE)
+  closed.value = null
   notice.value = text ? { text, scenarioName } : null
 }
 
-/** Says that the link of the shown scenario is from another release, until the reader closes it. */
+const closed = signal<string | null>(null)
+
+/** Says that the link is from another release, or why the run cannot be changed, until the reader closes it. */
 export function ReleaseNotice() {
-  if (notice.value?.scenarioName !== runSpec.value.scenarioName) return null
+  const isOfLink = notice.value?.scenarioName === runSpec.value.scenarioName
+  const text = isOfLink ? notice.value?.text : currentRun.value.notice
+  if (!text || text === closed.value) return null
   return (
     <p class="release-notice" role="status">
-      <span>{notice.value.text}</span>
-      <button type="button" onClick={() => (notice.value = null)}>
+      <span>{text}</span>
+      <button type="button" onClick={() => (closed.value = text)}>
         Close
       </button>
     </p>

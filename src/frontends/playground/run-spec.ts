@@ -25,8 +25,12 @@ export interface RunOptions {
 export interface RunFiles {
   /** The path of a custom scenario or trace. Absent for a built-in or generated scenario. */
   readonly file?: string
+  /** The path of that file in its project; see `FileReader`. */
+  readonly projectPath?: string
   /** The text of a trace file. */
   readonly trace?: string
+  /** Set if `trace` is gzipped, and in base64. */
+  readonly isCompressed?: true
   /** Contents of custom or edited files, keyed by `SCENARIO_FILE` or by the path of a referenced file. */
   readonly edits: Readonly<Record<string, string>>
   /** Set once the editor has changed one of them, so that `file` no longer gives this run. */
@@ -41,12 +45,10 @@ export interface RunSpec extends RunOptions, RunFiles {
   readonly steps: readonly AddedStep[]
 }
 
-export const filesOf = ({ file, trace, edits, isEdited }: RunSpec): RunFiles => ({
-  edits,
-  ...(file !== undefined && { file }),
-  ...(trace !== undefined && { trace }),
-  ...(isEdited && { isEdited }),
-})
+export function filesOf(spec: RunSpec): RunFiles {
+  const { scenarioName, steps, seed, bugs, etcdVersion, strict, failOnKnownBugs, ...files } = spec
+  return files
+}
 
 /** Whether a run has an option other than its seed. */
 export const hasOptions = ({ bugs = [], etcdVersion, strict, failOnKnownBugs }: RunOptions) =>

@@ -51,14 +51,20 @@ export function listLaunches(
   return launches
 }
 
-/** Whether a machine, one of its datasources or a step has user-data. */
-export const hasUserData = ({ machines, steps }: Pick<Scenario, 'machines' | 'steps'>): boolean =>
-  machines
-    .flatMap((machine) => [machine, ...(machine.datasources ?? [])])
-    .some(({ userData }) => userData !== null) ||
-  steps
-    .flatMap(({ actions }) => actions.map(withoutTrigger))
-    .some((action) => 'change' in action && action.change?.userData !== undefined)
+/** Returns the user-data of the machines, their datasources and the steps. A saved run has references. */
+export const listScenarioUserData = ({
+  machines,
+  steps,
+}: Pick<Scenario, 'machines' | 'steps'>): readonly string[] =>
+  [
+    ...machines.flatMap((machine) => [machine, ...(machine.datasources ?? [])]),
+    ...steps
+      .flatMap(({ actions }) => actions.map(withoutTrigger))
+      .flatMap((action) => ('change' in action && action.change) || []),
+  ].flatMap(({ userData }) => userData ?? [])
+
+export const hasUserData = (scenario: Pick<Scenario, 'machines' | 'steps'>): boolean =>
+  listScenarioUserData(scenario).length > 0
 
 /** Settings that etcd rejects may serve it, because they may lack a value that only a boot supplies. */
 export function mayServeV2({ etcdVersion, args, env, files }: Launch): boolean {

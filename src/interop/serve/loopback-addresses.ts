@@ -1,4 +1,5 @@
 import { throwIssue } from '../../base/errors.ts'
+import { type Relocation, relocate, withRelocation } from '../../harness/scenario/relocation.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { extraDiscoveryHosts } from '../../world/hosts.ts'
 
@@ -30,9 +31,15 @@ export function relocateToLoopback(
   ipPrefix: string = DEFAULT_IP_PREFIX,
 ): Scenario {
   const { name, file, seed } = scenario
-  const addressMap = buildAddressMap(scenario, ipPrefix)
-  const moved = mapStrings(scenario, createAddressReplacer(scenario, addressMap))
-  return { ...moved, name, file, seed, discovery: relocateDiscovery(moved.discovery, ipPrefix) }
+  const relocation = withServicePort(buildAddressMap(scenario, ipPrefix), scenario.discovery)
+  const change = relocate(relocation)
+  const moved = mapStrings(scenario, change)
+  const userDataOrigins = scenario.userDataOrigins?.map(({ text, reference }) => ({
+    text: change(text),
+    reference: reference && withRelocation(reference, text, relocation),
+  }))
+  const discovery = relocateDiscovery(moved.discovery, ipPrefix)
+  return { ...moved, name, file, seed, discovery, ...(userDataOrigins && { userDataOrigins }) }
 }
 
 type Discovery = Scenario['discovery']
@@ -102,44 +109,14 @@ function throwTooManyMachines(count: number): never {
   })
 }
 
-/** Matches a dot, which may be escaped if the address is part of a regular expression. */
-const DOT = String.raw`\\?\.`
-/**
- * Rejects a match in the middle of a longer address. The digits of a percent escape such as "%22"
- * do not count.
- */
-const ADDRESS_START = String.raw`(?:(?<!\d|\d\\?\.)|(?<=%[\dA-Fa-f]{2}))`
-const ADDRESS = String.raw`${ADDRESS_START}\d{1,3}(?:${DOT}\d{1,3}){3}(?!\d|${DOT}\d)`
-
-/**
- * Returns a function that replaces all addresses in a string in one pass, since a new address may
- * be another host's old one.
- */
-function createAddressReplacer(
-  { discovery }: Scenario,
-  addressMap: ReadonlyMap<string, string>,
-): (text: string) => string {
-  const names = discovery?.names ?? []
-  const hosts = [ADDRESS, ...names.map(namePattern)].join('|')
-  const authority = new RegExp(`(https?://)?(${hosts})(:\\d+)?`, 'g')
-  const fronts = new Set(isPublic(discovery) ? [discovery?.ip, ...names] : [])
-  return (text) =>
-    text.replace(authority, (match, scheme = '', matchedHost: string, port = '') => {
-      const host = matchedHost.replaceAll('\\', '')
-      const newAddress = addressMap.get(host)
-      // Keep a DNS name that has no scheme or port: it is a mention in a log line or in prose.
-      const isMention = scheme === '' && port === '' && names.includes(host)
-      if (newAddress === undefined || isMention) return match
-      const ip = matchedHost === host ? newAddress : newAddress.replaceAll('.', '\\.')
-      const isFront = /^:(80|443)$/.test(port) || (port === '' && scheme !== '')
-      if (!fronts.has(host) || !isFront) return `${scheme}${ip}${port}`
-      return scheme === '' ? `${ip}:${SERVICE_PORT}` : serviceUrl(ip)
-    })
-}
-
-function namePattern(name: string): string {
-  const parts = name.split('.').map((part) => part.replace(/[^\w-]/g, '\\$&'))
-  return String.raw`(?<![\w.-])${parts.join(DOT)}(?![\w-]|${DOT}\w)`
+function withServicePort(addresses: Relocation, discovery: Discovery): Relocation {
+  const fronts = isPublic(discovery) ? [discovery?.ip, ...(discovery?.names ?? [])] : []
+  return new Map(
+    [...addresses].map(([host, ip]) => [
+      host,
+      fronts.includes(host) ? `${ip}:${SERVICE_PORT}` : ip,
+    ]),
+  )
 }
 
 /** Fields that hold local file paths, which must not be rewritten. */

@@ -132,16 +132,10 @@ duration: 20s
   `)
 })
 
-test('writes the seed into the scenario, and copies the files that it includes', async () => {
-  writeTempFile('shrink-user-data.yaml', '#cloud-config\nhostname: m1\n')
-  const text = `machines: [{ name: m1, private-ipv4: 10.0.0.1, user-data: shrink-user-data.yaml }]
-expect: [{ at: 3s, leader: m1 }]
-duration: 3s
-`
+test('writes the seed into the scenario', async () => {
+  const text = 'cluster: 1\nexpect: [{ at: 3s, leader: none }]\nduration: 3s\n'
 
-  expect(await shrinkFile('included', text, '--seed', '7')).toBe(
-    `${text}etcd-version: "3.6"\nseed: "7"\n`,
-  )
+  expect(await shrinkFile('seeded', text, '--seed', '7')).toContain('\nseed: "7"\n')
 })
 
 test('fuzz reports and shrinks the own failure of a scenario that fails without faults', async () => {

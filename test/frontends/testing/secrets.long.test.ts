@@ -25,6 +25,6 @@ test('check saves no secret of inline user-data', async () => {
   const message = await check(scenario, { runs: 1, seed: 1 }).then(() => '', String)
   const saved = readFileSync(/Scenario of this run: (\S+)/.exec(message)?.[1] ?? '', 'utf8')
 
-  expect(saved).toContain('--unknown-flag')
+  expect(saved).toContain('user-data: ref:#1')
   expect(findSecrets(message + saved)).toEqual([])
 })

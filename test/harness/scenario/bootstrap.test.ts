@@ -287,7 +287,7 @@ test.each([
 
 test('serializes the user-data of a cluster once', () => {
   const scenario = parse(declare('3.5', 'cluster: { size: 3, user-data: new-cluster.butane.yaml }'))
-  const { yaml } = serializeScenario(scenario)
+  const { yaml } = serializeScenario(scenario, () => null)
   expect(yaml.match(/variant: flatcar/g)).toHaveLength(1)
   expect(yaml).not.toMatch(/^discovery:/m)
   expect(withoutSourceInfo(roundTrip(scenario))).toEqual(withoutSourceInfo(scenario))

@@ -90,6 +90,13 @@ describe('a valid scenario file', () => {
         "steps": [],
         "title": "A",
         "token": "506f6c1bc729377252232a0121247119",
+        "userDataOrigins": [
+          {
+            "reference": "ref:m.yaml",
+            "text": "#cloud-config
+      ",
+          },
+        ],
       }
     `)
   })

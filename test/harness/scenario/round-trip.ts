@@ -13,6 +13,7 @@ export function withoutSourceInfo(scenario: Scenario) {
     ...scenario,
     name: '',
     file: null,
+    userDataOrigins: undefined,
     machines: scenario.machines.map((machine) => ({
       ...withoutFile(machine),
       ...(machine.datasources && { datasources: machine.datasources.map(withoutFile) }),
@@ -28,9 +29,9 @@ export function withoutSourceInfo(scenario: Scenario) {
   }
 }
 
-/** Serializes a scenario and parses the result. */
+/** Serializes a scenario, with the text of its user-data, and parses the result. */
 export function roundTrip(scenario: Scenario): Scenario {
-  const { yaml, files } = serializeScenario(scenario)
+  const { yaml, files } = serializeScenario(scenario, () => null)
   return parseScenario(yaml, {
     file: 'again.yaml',
     read: (name) => {

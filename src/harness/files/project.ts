@@ -1,0 +1,31 @@
+// The project is the folder to which references to user-data are relative, so that they hold wherever
+// an output is moved, and from any working directory.
+
+import { existsSync } from 'node:fs'
+import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
+import { toPortablePath } from './platform.ts'
+import { toRealPath } from './real-path.ts'
+
+/** Returns the repository that has a directory, or else the nearest folder with a `package.json`. */
+export const findProject = (directory: string): string | undefined =>
+  findAbove(resolve(directory), '.git') ?? findAbove(resolve(directory), 'package.json')
+
+function findAbove(folder: string, name: string): string | undefined {
+  if (existsSync(join(folder, name))) return folder
+  return dirname(folder) === folder ? undefined : findAbove(dirname(folder), name)
+}
+
+export const findWorkingProject = (): string => findProject('.') ?? resolve('.')
+
+/** Returns the parts of a real path below a directory, or undefined if it is outside. */
+export function listPartsBelow(directory: string, path: string): readonly string[] | undefined {
+  const below = relative(toRealPath(resolve(directory)), path)
+  return isAbsolute(below) || below.split(sep)[0] === '..' ? undefined : below.split(sep)
+}
+
+/** Returns a path relative to the project of the working directory, or absolute if it is outside. */
+export function toProjectPath(path: string): string {
+  const real = toRealPath(resolve(dirname(path)))
+  const folder = listPartsBelow(findWorkingProject(), real) ?? [real]
+  return toPortablePath(join(...folder, relative(dirname(path), path)))
+}

@@ -1,0 +1,68 @@
+// Finds the user-data that the text of a scenario holds, and keeps it out of messages about that text.
+
+import type { Issue } from '../../base/errors.ts'
+import { HIDDEN, showName } from '../../base/text/shown.ts'
+import { createSourceText } from '../../base/text/source.ts'
+import { parseYaml, type YamlNode, type YamlScalar } from '../../base/text/yaml.ts'
+import { shortenItem } from '../../machine/init/omission.ts'
+
+/** Returns the scalars in and below the values of a key, in the order of the text. */
+function findScalars(node: YamlNode, key: string, isInside = false): readonly YamlScalar[] {
+  if (node.kind === 'scalar') return isInside ? [node] : []
+  if (node.kind === 'list') return node.items.flatMap((item) => findScalars(item, key, isInside))
+  return (node.kind === 'map' ? node.entries : []).flatMap((entry) =>
+    findScalars(entry.value, key, isInside || entry.key === key),
+  )
+}
+
+/** Returns the distinct inline texts of a scenario file, in the order in which they are written. */
+export function listInlineUserData(text: string): readonly string[] {
+  const { document } = parseYaml(createSourceText('', text.replace(/^\ufeff/, '')))
+  const values = findScalars(document, 'user-data').map(({ raw }) => raw)
+  return [...new Set(values.filter((value) => value.includes('\n')))]
+}
+
+const FILE_NAME = /^[\w./\\:#?&=@+-]*$/
+
+/**
+ * Returns a scenario's text for code frames. It has the same lines, but no user-data, and none of the
+ * arguments of a command in `allow-skipped`.
+ */
+export function hideUserData(text: string, tree: YamlNode): string {
+  const hidden = [
+    ...findScalars(tree, 'user-data').filter(({ raw }) => !FILE_NAME.test(raw)),
+    ...findScalars(tree, 'allow-skipped').filter(({ raw }) => shortenItem(raw) !== raw),
+  ]
+  // An alias has the span of its anchor.
+  return [...new Map(hidden.map(({ at }) => [at.from, at.to]))]
+    .sort(([a], [b]) => b - a)
+    .reduce(
+      (result, [from, to]) =>
+        result.slice(0, from) + HIDDEN + text.slice(from, to).replace(/./g, '') + result.slice(to),
+      text,
+    )
+}
+
+/** The key with more than a file name, or how user-data begins. One typing error cannot remove both. */
+const USER_DATA =
+  /user-data["']?[ \t]*:(?![ \t]*["']?[\w./\\-][\w./\\:#?&=@+-]*["']?[ \t]*([,}#]|\r?$))|^\s*(#cloud-config|#!\/|(variant|coreos|write_files|passwd|systemd):)|"ignition\\?"|^\W?\x8b/m
+
+/** Whether a text has inline user-data, or is user-data that was mistaken for a scenario. */
+export const mayHoldUserData = (text: string): boolean => USER_DATA.test(text)
+
+/**
+ * Rewrites an error in a text that may hold user-data. A typing error can turn lines of the user-data
+ * into syntax errors, keys or values of the scenario, so these are not quoted.
+ */
+export function withoutQuotations({ excerpt: _, ...issue }: Issue): Issue {
+  const { data, ...plain } = issue
+  if (/^(YAML_(?!TAB|TOO_)|TEXT_BINARY)/.test(issue.code)) {
+    const hint = 'Check the indentation, colons, quotes and brackets of this line and those above.'
+    return { ...plain, message: 'This is not valid YAML.', hint }
+  }
+  if (issue.code === 'SCENARIO_WRONG_TYPE')
+    return { ...plain, message: `Expected ${data?.expected}.` }
+  return issue.code === 'SCENARIO_UNKNOWN_KEY'
+    ? { ...plain, message: `Unknown key "${showName(`${data?.name}`)}".` }
+    : issue
+}
