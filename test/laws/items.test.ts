@@ -101,7 +101,9 @@ test('the printed line has no argument, and holds on every seed once it is paste
     fc.property(unit, fc.nat(), (one, seed) => {
       const { offered = [] } = boot(one, [], seed)
 
-      expect(offered.join()).toMatch(/Exec\w+=[\w/]+( \([\da-f]{4}\))?(,|$)/)
+      expect(offered.filter((item) => item.startsWith('Exec'))).toEqual([
+        expect.stringMatching(/^\w+=[\w/]+( \([\da-f]{4}\))?$/),
+      ])
       expect(boot(one, offered, seed + 1)).toEqual(ACCEPTED)
     }),
     { numRuns },

@@ -182,21 +182,41 @@ export function explainUnbound({ earlier, when }: UnboundStep): string {
     : `has no event of its own: step ${earlier.takenBy} has already taken the last ${event} event that matches it`
 }
 
-/** Replaces the aliases in texts and patterns with the machines that the run selected for them. */
-function replaceAliases(
-  steps: readonly NarrationStep[],
-  events: readonly TraceRecord[],
-): readonly NarrationStep[] {
+/** The machines that a run has selected, by their alias. */
+type Aliases = ReadonlyMap<string, readonly string[]>
+
+function findAliases(events: Iterable<TraceRecord>): Aliases {
   const aliases = new Map<string, readonly string[]>()
   for (const { event } of events) {
     if (event.kind !== 'action.applied' || event.action.kind !== 'select') continue
     const { name, machines = [] } = event.action
     if (machines.length > 0) aliases.set(name, machines)
   }
-  const replaceIn = (text: string): string =>
-    text.replace(/\$(\w+(?:-\w+)*)/g, (variable, name: string) =>
-      formatNameList(aliases.get(name) ?? [variable]),
-    )
+  return aliases
+}
+
+const nameMachines = (text: string, aliases: Aliases): string =>
+  text.replace(/\$(\w+(?:-\w+)*)/g, (variable, name: string) =>
+    formatNameList(aliases.get(name) ?? [variable]),
+  )
+
+/** Replaces the aliases in the description and the takeaway. `bindNarration` does that for the steps. */
+export function withMachineNames(narration: Narration, events: Iterable<TraceRecord>): Narration {
+  const aliases = findAliases(events)
+  return {
+    ...narration,
+    description: nameMachines(narration.description, aliases),
+    takeaway: nameMachines(narration.takeaway, aliases),
+  }
+}
+
+/** Replaces the aliases in texts and patterns with the machines that the run selected for them. */
+function replaceAliases(
+  steps: readonly NarrationStep[],
+  events: readonly TraceRecord[],
+): readonly NarrationStep[] {
+  const aliases = findAliases(events)
+  const replaceIn = (text: string): string => nameMachines(text, aliases)
   const replace = ({ text, when }: NarrationClause): NarrationClause => ({
     text: replaceIn(text),
     when: renameMachines(when, (name) => aliases.get(name) ?? name),

@@ -17,7 +17,13 @@ import { findClaims, formatClaim } from '../claims.ts'
 import { collapseBootstrap } from '../collapse-bootstrap.ts'
 import { collapseRetries } from '../collapse-retries.ts'
 import { type LineLayout, wrapText } from '../line.ts'
-import { type BoundStep, bindNarration, formatChoiceResult, type Narration } from '../narration.ts'
+import {
+  type BoundStep,
+  bindNarration,
+  formatChoiceResult,
+  type Narration,
+  withMachineNames,
+} from '../narration.ts'
 import { hasPart, listParts, selectConfigLines } from '../picture-parts.ts'
 import { mergeKeyEvents } from '../playback/captions.ts'
 import { findKeyEvents } from '../playback/key-events.ts'
@@ -118,15 +124,16 @@ export function renderWalkSections(
       return [...renderQuestion(layout, row.step, t), { kind: 'step', step, t, until, lines }]
     },
   )
+  const named = withMachineNames(narration, all)
   return {
     title: renderTitle(layout, narration, options),
-    description: renderDescription(layout, narration),
+    description: renderDescription(layout, named),
     names: lanes === undefined ? [] : [renderLaneHeader(lanes)],
     body: askInTime(body),
     footer: [
       '',
       ...renderFooter(layout, summary, unbound),
-      ...renderConclusion(layout, 'takeaway', narration.takeaway ? [narration.takeaway] : []),
+      ...renderConclusion(layout, 'takeaway', named.takeaway ? [named.takeaway] : []),
       ...renderConclusion(layout, 'what changed', differences),
     ],
   }
