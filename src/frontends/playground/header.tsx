@@ -56,7 +56,8 @@ export function Header() {
   // step.
   const isSandbox = sandbox.value !== undefined
   const lesson = findLessonNumber(loading ?? builtInName.value)
-  const isTyped = (step: AddedStep) => isCommand(step) && currentRun.value.reason === null
+  const isTyped = (step: AddedStep) =>
+    isCommand(step) && currentRun.value.reason === null && describeChip(step).at !== undefined
   const typed = isSandbox ? 0 : steps.filter(isTyped).length
   return (
     <header class="header">
@@ -97,7 +98,7 @@ export function Header() {
           <Chip
             label={typed === 1 ? '1 command' : `${typed} commands`}
             isShort
-            onUndo={undoCommands}
+            onUndo={() => undoCommands(isTyped)}
           />
         )}
         {viewpoint.value !== null && (

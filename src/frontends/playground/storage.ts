@@ -12,7 +12,7 @@ const unstored = new Set<string>()
 /** Saved pages can share a storage. */
 const toStorageKey = (key: string): string => `etcdsim ${location.pathname} ${key}`
 
-function write(key: string, value: unknown): void {
+export function writeStored(key: string, value: unknown): void {
   try {
     sessionStorage.setItem(toStorageKey(key), JSON.stringify(value))
     unstored.delete(key)
@@ -21,7 +21,7 @@ function write(key: string, value: unknown): void {
   }
 }
 
-function read<T>(key: string): T | undefined {
+export function readStored<T>(key: string): T | undefined {
   try {
     return JSON.parse(sessionStorage.getItem(toStorageKey(key)) ?? 'null') ?? undefined
   } catch {
@@ -36,33 +36,35 @@ export function storeFiles(files: RunFiles): string {
   for (const [id, known] of filesById) if (deepEqual(known, files)) return id
   const id = crypto.getRandomValues(new Uint32Array(2)).join('')
   filesById.set(id, files)
-  write(`files ${id}`, files)
+  writeStored(`files ${id}`, files)
   return id
 }
 
 export function findFiles(id: string): RunFiles | undefined {
-  const files = filesById.get(id) ?? read<RunFiles>(`files ${id}`)
+  const files = filesById.get(id) ?? readStored<RunFiles>(`files ${id}`)
   if (files !== undefined) filesById.set(id, files)
   return files
 }
 
 /** The latest text in the editor, by the name of the scenario and then of the file. */
-export const drafts = signal(read<Readonly<Record<string, RunFiles['edits']>>>('drafts') ?? {})
+export const drafts = signal(
+  readStored<Readonly<Record<string, RunFiles['edits']>>>('drafts') ?? {},
+)
 
 /** @param text - Undefined discards the draft. */
 export function storeDraft(scenarioName: string, file: string, text?: string): void {
   const { [file]: _, ...others } = drafts.value[scenarioName] ?? {}
   const own = text === undefined ? others : { ...others, [file]: text }
   drafts.value = { ...drafts.value, [scenarioName]: own }
-  write('drafts', drafts.value)
+  writeStored('drafts', drafts.value)
 }
 
 /** The drafts as they were when their scenario was last downloaded. */
-let savedDrafts = read<typeof drafts.value>('saved drafts') ?? {}
+let savedDrafts = readStored<typeof drafts.value>('saved drafts') ?? {}
 
 export function markDraftsSaved(scenarioName: string): void {
   savedDrafts = { ...savedDrafts, [scenarioName]: drafts.value[scenarioName] ?? {} }
-  write('saved drafts', savedDrafts)
+  writeStored('saved drafts', savedDrafts)
 }
 
 /** Discards the drafts that the user has downloaded, so that they do not hide a later version of the file. */

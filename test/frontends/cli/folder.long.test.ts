@@ -83,7 +83,7 @@ test('the reporters and --failed keep the versions apart', async () => {
     { failed: 1, failures: [{ link: expect.stringContaining('etcd=3.6') }] },
     { passed: 1 },
   ])
-  expect(JSON.stringify(scenarios[0].edits)).not.toContain('base.yaml')
+  expect(Object.keys(scenarios[0].edits)).toEqual(['../base.yaml', 'scenario'])
   expect(verdictsOf(await etcdsim('run', '--failed', at('json')))).toEqual(['FAILED a@3.6'])
   writeFileSync(at('base.yaml'), BASE.replace('3.6', '3.7'))
   expect(verdictsOf(await etcdsim('run', '--failed', at('json')))).toContain('FAILED a@3.7')
