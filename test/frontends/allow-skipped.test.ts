@@ -479,7 +479,10 @@ test.each(['[""]', '[" "]', '[1]', '[{ a: b }]', 'a.service'])(
 )
 
 test('a saved scenario keeps its items', () => {
-  const { yaml, files } = serializeScenario(scenario(strictly(HARDENED, ['ProtectSystem'])))
+  const { yaml, files } = serializeScenario(
+    scenario(strictly(HARDENED, ['ProtectSystem'])),
+    () => null,
+  )
   const saved = parseScenario(yaml, { file: 'a.yaml', read: (path) => files.get(path) ?? '' })
 
   expect(saved.allowedSkips).toMatchObject([{ item: 'ProtectSystem' }])

@@ -12,7 +12,7 @@ import type { EtcdTransientEvent } from '../../etcd/shared/event.ts'
 import type { ConfigFilesWritten } from '../../machine/cloudinit/event.ts'
 import type { Files } from '../../machine/image/image.ts'
 import { toWritten } from '../../machine/init/as-written.ts'
-import { type Omission, shortenItem } from '../../machine/init/omission.ts'
+import type { Omission } from '../../machine/init/omission.ts'
 import { examineDataDir, findSkipped } from '../../machine/init/skipped.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
@@ -150,7 +150,7 @@ export class NotSimulatedSettings implements WorldSink {
   }
 
   private get allowed(): readonly string[] {
-    return this.scenario.allowedSkips?.map(({ item }) => shortenItem(item)) ?? []
+    return this.scenario.allowedSkips?.map(({ item }) => item) ?? []
   }
 
   isAccepted(item: string): boolean {
@@ -165,7 +165,6 @@ export class NotSimulatedSettings implements WorldSink {
   get unusedItems(): readonly RunWarning[] {
     const open = this.warnings.map(({ subject }) => subject)
     return (this.scenario.allowedSkips ?? [])
-      .map(({ item, location }) => ({ item: shortenItem(item), location }))
       .filter(({ item }) => !this.isUsed(item))
       .map(({ item, location }) => {
         const closest = findClosestName(item, open)

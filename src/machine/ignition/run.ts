@@ -25,19 +25,17 @@ import { enableUnit } from '../systemd/unit.ts'
 import { translateButane } from './butane.ts'
 import { type ButaneEntry, formatReportEntry, locateEntry } from './butane-report.ts'
 import { type IgnitionFile, listOmissions, standInFiles, storagePaths } from './files.ts'
+import { chooseImage, IMAGES_BY_VARIANT, type ImageChoice } from './image.ts'
+import { formatIgnitionReport, parseIgnition } from './read.ts'
 import {
-  chooseImage,
-  findWriteErrors,
-  IMAGES_BY_VARIANT,
-  type ImageChoice,
   indexFiles,
   listBootFiles,
   listHomes,
   listMountPoints,
   listNodes,
   listPermissions,
-} from './image.ts'
-import { formatIgnitionReport, parseIgnition } from './read.ts'
+} from './storage.ts'
+import { findWriteErrors } from './write-errors.ts'
 
 /** Ignition's syslog identifier. */
 const IGNITION = 'ignition'

@@ -5,7 +5,7 @@ import { readSetting } from '../../base/text/flag-variable.ts'
 import { showName, shown } from '../../base/text/shown.ts'
 import type { ConfigFilesWritten } from '../cloudinit/event.ts'
 import { isForIgnition } from '../cloudinit/user-data.ts'
-import { mayHaveOtherUnits } from '../ignition/image.ts'
+import { mayHaveOtherUnits } from '../ignition/storage.ts'
 import {
   CONTAINER_LINUX,
   type Files,

@@ -2,13 +2,8 @@ import { showName, showSetting } from '../../base/text/shown.ts'
 import { stringField, structField, structListField, type TypedStruct } from '../cloudinit/decode.ts'
 import type { ButanePath } from '../ignition/butane-report.ts'
 import { isEnabled, listOmissions, rootPath, UNIT_DIRECTORY } from '../ignition/files.ts'
-import {
-  findWriteErrors,
-  indexFiles,
-  listBootFiles,
-  listNodes,
-  mayHaveOtherUnits,
-} from '../ignition/image.ts'
+import { indexFiles, listBootFiles, listNodes, mayHaveOtherUnits } from '../ignition/storage.ts'
+import { findWriteErrors } from '../ignition/write-errors.ts'
 import type { Image } from '../image/image.ts'
 import { baseName, findVolatileParent } from '../image/paths.ts'
 import { loadUnit, type UnitDefinition } from '../systemd/unit.ts'
