@@ -80,7 +80,7 @@ events:
   raft.snapshot-restored: A member replaced its state with a snapshot.
   store.expired: A member deleted a v2 key whose TTL had elapsed.
   store.changed: A member changed a v2 key.
-  kv.changed: A member applied a put or a deletion of a v3 key, also one caused by the end of a lease. Not reported for changes that it receives in a snapshot. After a power loss, the last changes may be applied and reported again.
+  kv.changed: A member applied a put or a deletion of a v3 key, also one caused by the end of a lease. Not reported for changes that it receives in a snapshot. After a power loss, the last changes may be applied again, which the trace shows and assertions ignore.
   kv.reads-skipped: Before etcd 3.7, a member applied the writes of a transaction and skipped its invalid reads, although the member that answers the client rejects the transaction because of those reads.
   data-dir.read: A starting member has read its data directory. Its log runs from the snapshot at `snapshotIndex` to `lastIndex`, and it skips the entries up to `databaseIndex`.
   lease.extended: A new leader restarted the countdown of a lease.

@@ -16,14 +16,10 @@ import {
   resolveDocument,
   set,
 } from '../../src/search/document.ts'
+import { MAX_GENERATED_EVENTS } from '../../src/search/fault-run.ts'
 import { toMicros } from '../../src/search/faults/space.ts'
 import { generateCases, runGeneratedBaseline } from '../../src/search/generated.ts'
-import {
-  FaultCases,
-  MAX_GENERATED_EVENTS,
-  onlyBaseline,
-  runBaseline,
-} from '../../src/search/scenario-cases.ts'
+import { FaultCases, onlyBaseline, runBaseline } from '../../src/search/scenario-cases.ts'
 import { shrinkScenario } from '../../src/search/shrink/scenario.ts'
 import { longTest } from '../support/long-suite.ts'
 import { listSeeds, runText } from './subjects.ts'

@@ -7,8 +7,8 @@ import { countEvents } from './event-count.ts'
 /** About a minute of three idle members of etcd 3.6. */
 const MAX_EVENTS_PER_TEST = 5000
 
-/** A property of the protocol generates clusters of up to 30 machines, and simulates weeks. */
-const PROTOCOL_FOLDER = 'test/protocol/'
+/** A property of the protocol simulates up to 30 machines or weeks, and a law of the verdict several runs. */
+const PROPERTY_FOLDERS = ['test/protocol/', 'test/laws/verdict/']
 const MAX_EVENTS_PER_PROPERTY = 1_000_000
 
 /** For the runs that a file starts while it is loaded or in `beforeAll`, and that its tests share. */
@@ -36,7 +36,7 @@ afterEach(({ task }) => {
   const events = countEvents() - beforeTest
   inTests += events
   if (task.file.name.startsWith(EXEMPT_FOLDER)) return
-  const isProperty = task.file.name.startsWith(PROTOCOL_FOLDER)
+  const isProperty = PROPERTY_FOLDERS.some((folder) => task.file.name.startsWith(folder))
   requireWithinBudget(
     'This test',
     events,

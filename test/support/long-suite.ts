@@ -6,7 +6,7 @@ import { describe, type TestAPI, test } from 'vitest'
 export const IS_FULL_SUITE = process.env.ETCDSIM_SUITE === 'full'
 
 /** True in the full suite too. */
-const IS_LONG_SUITE = IS_FULL_SUITE || process.env.ETCDSIM_SUITE === 'long'
+export const IS_LONG_SUITE = IS_FULL_SUITE || process.env.ETCDSIM_SUITE === 'long'
 
 type DeclareTest = ((name: string, body: () => unknown, timeoutMs?: number) => void) &
   Pick<TestAPI, 'each' | 'for'>

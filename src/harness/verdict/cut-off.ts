@@ -41,7 +41,7 @@ function reachesMajority(run: RunView, machine: string): boolean {
 }
 
 /** Returns true for a fault that only delays the packets of some links. */
-export const isDelay = ({ action }: ActiveFault): boolean =>
+const isDelay = ({ action }: ActiveFault): boolean =>
   hasProperty(action, 'link') && impactOf(action, { from: '*', to: '*' }).kind === 'slows'
 
 /** A leader can keep all its followers over slow links, on which their requests then depend. */

@@ -23,7 +23,7 @@ export interface RecoveryCheck {
   /** The machines that the steps leave unable to work even without faults. */
   readonly waivers: readonly Waiver[]
   /**
-   * If set, the lasting faults of the test end before the audit too. The audit gets this much more
+   * If set, the lasting faults that only slow the cluster down end before the audit too. The audit gets this much more
    * time, because delayed packets are still under way. See slow-links.ts.
    */
   readonly drainUs?: Micros
@@ -88,12 +88,10 @@ export function runAudit(
 }
 
 /** Returns the steps before the audit. They start etcd again on the bare machines on which a fault may have ended it. */
-export const listRepairs = ({ machines }: Scenario, check: RecoveryCheck): readonly Step[] => [
-  ...(check.drainUs === undefined ? [] : [{ heal: true, 'allow-failure': true } as const]),
-  ...machines.flatMap(({ name, bare }) =>
+export const listRepairs = ({ machines }: Scenario, check: RecoveryCheck): readonly Step[] =>
+  machines.flatMap(({ name, bare }) =>
     bare && check.serving.includes(name) ? { start: name, 'allow-failure': true } : [],
-  ),
-]
+  )
 
 /**
  * Checks recovery after a test's body or a command, whose end is not known in advance.
@@ -107,6 +105,7 @@ export function recover(simulation: Simulation, check: RecoveryCheck): Simulatio
   if (fork.world.activeFaults.some(({ action }) => action.durationUs === undefined))
     outlastFaults(fork)
   else schedule([{ 'stop-faults': true }])
+  if (check.drainUs !== undefined) schedule([{ heal: true, 'allow-failure': true }])
   schedule(listRepairs(fork.scenario, check))
   // A replacement outlasts its fault, because the machine still has to join.
   const isSettled = () => !fork.awaitsProgress && fork.world.replacements.length === 0

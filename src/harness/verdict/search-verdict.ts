@@ -31,7 +31,7 @@ import { describeExemption, type Exemption, WAIVED_STATES, type Waiver } from '.
 import { type ErrorExit, explainExits, toExitKey } from './exits.ts'
 import { explainFailure, explainStuckCluster, listVictims } from './known-bugs/explain.ts'
 import { awaitRecovery, recover } from './recovery.ts'
-import { failsRecovery, toCheckWithoutDelays } from './slow-links.ts'
+import { failsRecovery, toCheckWithoutSlowness } from './slow-links.ts'
 import {
   type Decision,
   decideVerdict,
@@ -184,7 +184,7 @@ export function recoverAndDecide(
     return { ...decideCase(recovered, check, options), recovered }
   }
   const first = decide(baseline)
-  const check = toCheckWithoutDelays(first.recovered, baseline, first)
+  const check = toCheckWithoutSlowness(first.recovered, baseline, first)
   const second = check && decide(check)
   const decision = second && failsRecovery(second) ? second : first
   // A fault that has touched something only after the clients had ended has not tested them.

@@ -2,6 +2,7 @@
 // written or in a search.
 
 import { readdirSync, readFileSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
@@ -9,7 +10,8 @@ import { check } from '../../../src/frontends/testing/testing.ts'
 import { formatCheckName } from '../../../src/harness/engine/failure.ts'
 import type { Step } from '../../../src/harness/scenario/schema.ts'
 import { runScenario } from '../../../src/index.ts'
-import { createSubject, hasFailed, listSeeds, parseText, runText } from '../../search/subjects.ts'
+import { loadScenario } from '../../../src/node.ts'
+import { createSubject, hasFailed, listSeeds, runText } from '../../search/subjects.ts'
 import { propertyRuns } from '../../support/long-suite.ts'
 
 const FOLDER = new URL('../../fixtures/verdicts/', import.meta.url)
@@ -17,6 +19,15 @@ const read = (name: string) => readFileSync(new URL(`${name}.yaml`, FOLDER), 'ut
 
 const FAILED_CHECKS: Readonly<Record<string, string>> = {
   'fail-by-event-of-boot-with-early-step': 'event',
+  'fail-by-event-of-boot-after-early-put': 'journal',
+  'fail-by-healthy-then-quota': 'healthy',
+  'fail-by-member-added-by-replay': 'event',
+  'fail-by-request-during-boot': 'members',
+  'fail-by-stale-key-on-slow-member': 'store',
+  'fail-extends-slower-link': 'store',
+  'fail-never-sees-a-step-at-the-end': 'event',
+  'fail-no-etcd-starts': 'not-simulated',
+  'fail-region-property-skips-joiner': 'property',
   'fail-by-leader-without-quorum': 'leader',
   'fail-by-members-of-boot': 'healthy',
   'fail-by-ttl-too-long-with-reboot-04': 'store',
@@ -30,7 +41,9 @@ const WRITTEN = readdirSync(FOLDER).flatMap((file) => /^(?:fail|pass)-[\w-]+/.ex
 
 test.each(WRITTEN)('%s', (name) => {
   for (const seed of listSeeds(propertyRuns(30))) {
-    const { failures } = runScenario(parseText(read(name)), { seed })
+    const { failures } = runScenario(loadScenario(fileURLToPath(new URL(`${name}.yaml`, FOLDER))), {
+      seed,
+    })
 
     if (name.startsWith('pass')) expect(failures).toEqual([])
     else expect(failures.map(formatCheckName)).toContain(FAILED_CHECKS[name])

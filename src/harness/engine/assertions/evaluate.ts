@@ -93,14 +93,14 @@ export const needsWholeTrace = ({ kind }: Assertion): boolean =>
 
 /**
  * Returns true if the assertion is evaluated only at the deadline. Either evaluating it is
- * expensive, or under `by` it could hold early and be false later, as an exact event count can. An
- * expectation that awaits a change defers the absence of a key until the key has been present.
+ * expensive, or under `by` it could hold early and be false later, as an exact event count can.
+ * @param awaitsKey True if the absence of a key counts only once the key has been present.
  */
 export function waitsForDeadline(
   assertion: Assertion,
   timing: Timing,
   history: History,
-  awaitsChange: boolean,
+  awaitsKey: boolean,
 ): boolean {
   if (needsWholeTrace(assertion)) return true
   if (timing.kind !== 'by') return false
@@ -108,7 +108,7 @@ export function waitsForDeadline(
     case 'holds':
       return true
     case 'store':
-      return awaitsChange && assertion.value === null && history.count === 0
+      return awaitsKey && assertion.value === null && history.count === 0
     case 'event':
       return assertion.count !== null
     case 'command':

@@ -41,7 +41,7 @@ const join = z
     }),
   ])
   .describe(
-    "Adds a machine to the cluster as a new member. The step erases the machine's disk, runs `etcdctl member add`, and starts etcd there with the new member list. The machine keeps that configuration across restarts. etcd 0.4 has no `member add`, so on that version the machine joins through discovery or by contacting its peers.",
+    "Adds a machine to the cluster as a new member. The step erases the machine's disk, runs `etcdctl member add`, gives the running members up to 1s to apply the addition, and starts etcd there with the new member list. The machine keeps that configuration across restarts. etcd 0.4 has no `member add`, so on that version the machine joins through discovery or by contacting its peers.",
   )
 
 export const MEMBER_CHANGE_STEPS = {
