@@ -6,20 +6,21 @@
 // forever. See `rate-of-endless-retries` in docs/fidelity.md.
 
 import { type Micros, minutes } from '../../../base/time.ts'
-import type { System } from '../../../sim/host/system.ts'
+import { RETRY_LOOP_AFTER_US, type System } from '../../../sim/host/system.ts'
 import { ticksUntilDue } from '../../raft/node.ts'
 import type { RaftMember } from './state.ts'
 
 /** Marks the elections as a retry loop. It needs no handling. */
 export const MINUTE_TIMER = 'endless-elections'
 
-const ALIGN_AFTER_US = minutes(10)
 const PERIOD_US = minutes(1)
 
 /** See `Program.fastForwardLimits`. */
 export function timeUntilAlignment({ driver }: RaftMember, system: System): Micros {
   const { leaderlessSinceUs } = driver.ticker
-  return ALIGN_AFTER_US - (leaderlessSinceUs === null ? 0 : system.monotonic() - leaderlessSinceUs)
+  return (
+    RETRY_LOOP_AFTER_US - (leaderlessSinceUs === null ? 0 : system.monotonic() - leaderlessSinceUs)
+  )
 }
 
 /** Must be called before the timer for Raft's next tick is set. */
