@@ -8,7 +8,7 @@ import type { ScenarioInput } from '../../src/index.ts'
 export function drawWeek(seed: number): ScenarioInput {
   const random = new Random(`week ${seed}`)
   const version = random.pick(ETCD_VERSIONS)
-  const size = random.pick([3, 3, 5])
+  const size = random.pick([3, 3, 3, 5, 5, 7])
   const bootstrap = random.pick(['static', 'discovery'])
   const machines = random.shuffle(Array.from({ length: size }, (_, index) => `m${index + 1}`))
   const [one, other] = machines
@@ -32,7 +32,7 @@ export function drawWeek(seed: number): ScenarioInput {
   ]
   const steps = [
     ...(version !== '0.4' && random.chance(25) ? [{ at: '15s', etcdctl: 'watch /a' }] : []),
-    { at: '20s', ...random.pick(faults) },
+    { at: `${random.between(20_000, 90_000)}ms`, ...random.pick(faults) },
   ]
   return {
     title: `etcd ${version}, ${size} members, ${bootstrap}: ${JSON.stringify(steps)}`,
