@@ -19,5 +19,5 @@ jobs:
           --reporter github --reporter html=out/report.html --reporter json=out/run.json
           --trace out/traces --trace-on failed
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with: { name: etcd-scenarios, path: out }

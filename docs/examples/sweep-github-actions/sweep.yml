@@ -25,7 +25,7 @@ jobs:
         with: { node-version: 22, cache: npm }
       - run: npm ci
       # After "Re-run all jobs", a shard continues from the results of its last attempt.
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         with:
           path: out
           key: sweep-${{ github.run_id }}-${{ matrix.shard }}-${{ github.run_attempt }}
@@ -35,12 +35,12 @@ jobs:
           npx etcdsim fuzz etcd-scenarios --seeds "$SEEDS" --shard "$SHARD/$SHARDS" --max-time 110m
           --resume "out/$SHARD.ndjson" --output out/shrunk
       - if: always()
-        uses: actions/cache/save@v4
+        uses: actions/cache/save@v5
         with:
           path: out
           key: sweep-${{ github.run_id }}-${{ matrix.shard }}-${{ github.run_attempt }}
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with: { name: "shard-${{ matrix.shard }}", path: out, overwrite: true }
 
   merge:
@@ -52,7 +52,7 @@ jobs:
       - uses: actions/setup-node@v5
         with: { node-version: 22, cache: npm }
       - run: npm ci
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with: { pattern: "shard-*", path: out, merge-multiple: true }
       - id: merge
         run: npx etcdsim merge-reports out

@@ -138,7 +138,7 @@ export const NETWORK_STEPS = {
   isolate: {
     ...defineShorthandStep({
       schema: oneOrMoreNamesSchema.describe(
-        'Partitions these machines from all other machines and from the discovery service. The operator, a host outside the cluster, can still reach them.',
+        'Partitions these machines from all other machines and from the discovery service. The operator, a host outside the cluster, can still reach them. The machines of one step stay connected to each other, so `isolate: [m1, m2]` leaves a majority of three that clients can use. To lose both, `crash` them.',
       ),
       resolve: resolveIsolate,
     }),
