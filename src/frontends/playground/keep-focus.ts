@@ -1,10 +1,10 @@
 import { isDockOpen } from './state.ts'
 
-const FOCUS_FALLBACKS = ['dialog[open] .close', '.caption-bar [tabindex]', '.controls button']
+const FOCUS_FALLBACKS = ['dialog[open] .close', '.caption-bar [tabindex]', '.controls .next']
 
 /**
  * Restores keyboard focus when the focused element is removed or disabled. Focus moves to the open
- * dialog, the current prompt or the playback controls, in that order.
+ * dialog, the current prompt or the button that leads on, in that order.
  */
 export function installFocusRecovery(): void {
   let last: Element | null = null

@@ -6,7 +6,7 @@ import { findNextScenario, TWO_WORLDS } from '../../harness/scenario/lessons.ts'
 import type { WorldState, WorldsStep } from '../../harness/view/two-worlds.ts'
 import type { PlaygroundRun } from './play.ts'
 import type { TwoWorldsRun, WorldPicture } from './play-two-worlds.ts'
-import { once } from './player/captions.tsx'
+import { NarrationText, once } from './player/captions.tsx'
 import { load, nextStep, previousStep, seek } from './player/player.ts'
 import { useSize } from './size.ts'
 import { ClusterPicture } from './stage/stage.tsx'
@@ -52,7 +52,7 @@ export function TwoWorldsLesson({ run }: { run: TwoWorldsRun }) {
         ))}
       </div>
       <section class="caption-bar" aria-label="Narration">
-        <div aria-live="polite">
+        <NarrationText>
           <p class="caption long" data-testid="caption" tabIndex={-1}>
             {isQuestion ? question : !isOver && step.text}
           </p>
@@ -76,7 +76,7 @@ export function TwoWorldsLesson({ run }: { run: TwoWorldsRun }) {
               ))}
             </p>
           )}
-        </div>
+        </NarrationText>
         <div class="controls">
           <div class="views">
             {VIEWS.map(([one, name]) => (
