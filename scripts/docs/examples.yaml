@@ -506,6 +506,15 @@ assertions:
       - { never: { healthy: true }, since: 10s, until: 14s }
       - { by: 25s, since: 15s, healthy: true }
     duration: 25s
+  quorum: |
+    cluster: 3
+    steps:
+      - { at: 10s, crash: m1, duration: forever }
+      - { at: 20s, pause: m2, duration: 2s }
+    expect:
+      - { always: { quorum: true }, since: 10s, until: 19s }
+      - { at: 21s, quorum: false }
+    duration: 30s
   leader: |
     cluster: 3
     steps:

@@ -86,6 +86,8 @@ export async function search<Case, Result extends SearchedRun, Counterexample>(
   const tally = new SearchTally(options.hasFaults)
   const conclude = (): SearchOutcome => {
     if (signal?.aborted) return { tally, problems: [], hasPassed: false }
+    const isTimedOut = tally.runs < count && maxTimeUs !== Infinity
+    tally.gaps.limit = tally.runs === tally.cases ? null : isTimedOut ? 'maxTime' : 'runs'
     const problems = subject.listProblems?.(tally) ?? tally.listProblems()
     const hasFailed = tally.failures > 0 || problems.length > 0
     return { tally, problems, hasPassed: !hasFailed && (tally.runs > 0 || count === 0) }

@@ -161,13 +161,17 @@ export class SearchTally {
   runs = 0
   failures = 0
   faults = NO_FAULTS
+  /** The number of runs in which a generated fault took effect. */
+  runsWithFaults = 0
+  /** With `everyStep`, the number of cases. Those with a second fault count once they are listed. */
+  cases: number | undefined
   /** The runs that were set aside or had a waiver, by reason. */
   readonly exemptions: ExemptionCount[] = []
   /** For each known upstream bug, the seeds that hit it. */
   readonly knownBugs: Record<string, number[]> = {}
   /** For each coverage point, the number of runs that reached it. */
   readonly coverage: Record<string, number> = {}
-  private readonly gaps = new GapTally()
+  readonly gaps = new GapTally()
   /** True once a fault has had an effect in a run that was not set aside. */
   private hasTestedFault = false
   /** The totals of each of the user's properties and invariants, over the runs that checked it. */
@@ -197,7 +201,6 @@ export class SearchTally {
     this.runs += 1
     if (run.hasClients !== undefined)
       this.runsWithClients = (this.runsWithClients ?? 0) + Number(run.hasClients)
-    if (run.gaps !== undefined) this.gaps.add(run.gaps)
     const hasFailed = run.verdict === 'failed' || run.verdict === 'crashed'
     if (hasFailed) this.failures += 1
     for (const name of run.knownBugs ?? []) {
@@ -216,6 +219,8 @@ export class SearchTally {
     }
     const faults = generatedFaults ?? evidence?.faults.generated
     this.faults = addFaultCounts(this.faults, faults)
+    if (faults?.effective) this.runsWithFaults += 1
+    if (run.gaps !== undefined) this.gaps.add(run.gaps, Boolean(faults?.applied))
     if (!isSetAside(exemptions) && faults?.effective) this.hasTestedFault = true
     for (const name of coverage) this.coverage[name] = (this.coverage[name] ?? 0) + 1
     // A run lists a property twice if it includes the results of its baseline.
@@ -248,9 +253,11 @@ export class SearchTally {
     return this.failures === 0 ? this.gaps.untested : []
   }
 
-  /** Under `strict`, a search must run every step, apply every check, and set off no known bug by a step. */
+  /** Under `strict`, a search must run every step, have faults in most runs, apply every check, and set off no known bug by a step. */
   private listStrictProblems(): readonly string[] {
-    const omitted = this.untested.filter(({ kind }) => kind === 'ended-early' || kind === 'check')
+    const omitted = this.untested.filter(
+      ({ kind }) => kind === 'ended-early' || kind === 'check' || kind === 'no-fault',
+    )
     const caused = this.exemptions.filter((one) => one.kind === 'set-aside' && one.step)
     const reasons = [...formatUntested(omitted), ...caused.map((one) => `${formatRuns(one)}.`)]
     return this.gaps.isStrict
@@ -274,6 +281,13 @@ export class SearchTally {
   formatFaults(): string {
     const { effective, applied } = this.faults
     return `${effective} of ${formatCount(applied, 'fault')} took effect`
+  }
+
+  /** Returns the line of a command's summary that says how many faults had an effect, and in how many runs. */
+  formatGeneratedFaults(): string {
+    const { effective, applied } = this.faults
+    const runs = this.runs > 1 ? `, in ${this.runsWithFaults} of ${this.runs} runs` : ''
+    return `${effective} of ${formatCount(applied, 'generated fault')} had an effect${runs}`
   }
 
   /** Returns the lines of a summary that say which runs were exempt, and what was checked in them. */

@@ -36,6 +36,8 @@ const MIN_BOOT_OUTAGE_US = seconds(1)
 export class Availability {
   /** The outages, oldest first. The wait for the cluster's first election is not one. */
   outages: readonly Outage[] = []
+  /** True if a majority of the voters is running and connected. False until the cluster has formed. */
+  hasQuorum = false
   private hasHadLeader = false
   private mayHaveChanged = false
   private voterIds: readonly string[] = []
@@ -74,6 +76,7 @@ export class Availability {
     const lack =
       findLack(core, membership, voters, listMembersOf(core, current.voters)) &&
       findLack(core, membership, voters, listRunningMembers(core))
+    this.hasQuorum = lack !== 'quorum'
     const minUs = this.hasHadLeader ? 1 : MIN_BOOT_OUTAGE_US
     this.hasHadLeader ||= lack === undefined
     const lacks = lack === 'leader' && !this.hasHadLeader ? undefined : lack

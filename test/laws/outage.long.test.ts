@@ -1,91 +1,85 @@
-// Law: the longest outage and the number of requests are those that the trace shows, and `max-outage`
-// holds exactly from that length on. In a cluster without faults, no request of a workload fails.
-// Exceptions: the assertion also fails if the step has not ended, or if no write was acknowledged.
+// Law: the median outage of a workload depends neither on `clients` nor on `pause`, and is that of
+// writes which are repeated through every member. In a cluster without faults, no request of a workload
+// fails. margins.long.test.ts checks that the measured outage decides `max-outage`.
 
-import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { assertDefined } from '../../src/base/assert.ts'
 import { listTraffic } from '../../src/frontends/cli/reporters/traffic.ts'
 import { type Run, runScenario, type ScenarioInput, scenario } from '../../src/index.ts'
-import { propertyRuns } from '../support/long-suite.ts'
 
-const [START, LENGTH] = [8_000_000, 6_000_000]
+const SEEDS = Array.from({ length: 30 }, (_, index) => index + 1)
+const TOLERANCE_US = 200_000
 
-const settings = fc.record({
-  version: fc.constantFrom('0.4', '3.4', '3.6'),
-  seed: fc.integer({ min: 1, max: 1000 }),
-  isWorkload: fc.boolean(),
-  fault: fc.constantFrom('crash', 'pause', 'isolate'),
-  targets: fc.constantFrom(['m1'], ['m2'], ['m1', 'm2']),
-  faultMs: fc.integer({ min: 9000, max: 13_000 }),
-  lengthMs: fc.integer({ min: 200, max: 4000 }),
-})
-type Settings = typeof settings extends fc.Arbitrary<infer T> ? T : never
-
-function run(given: Settings, maxUs: number): Run {
-  const { version, seed, isWorkload, fault, targets, faultMs, lengthMs } = given
-  const load = isWorkload
-    ? { workload: { for: `${LENGTH}us` } }
-    : { put: { key: '/a', value: 'b' }, repeat: 15, every: '400ms' }
-  return runScenario(
-    scenario({
-      'etcd-version': version,
-      seed,
-      cluster: 3,
-      steps: [
-        { at: `${START}us`, as: 'load', ...load },
-        { at: `${faultMs}ms`, [fault]: targets, duration: `${lengthMs}ms` },
-      ],
-      expect: [{ at: '21s', response: 'load', 'max-outage': `${maxUs}us` }],
-      duration: '21s',
-    } as ScenarioInput),
-  )
+function medianOf(version: string, steps: readonly object[], read: (run: Run) => number): number {
+  const input = { 'etcd-version': version, cluster: 3, steps, duration: '14s' } as ScenarioInput
+  const values = SEEDS.map((seed) => read(runScenario(scenario(input), { seed })))
+  return values.sort((a, b) => a - b)[SEEDS.length / 2] ?? Number.NaN
 }
 
-/** Reads the clients' own events, in order, with a timer that each acknowledgement stops. */
-function readTrace({ trace }: Run, isWorkload: boolean) {
-  const isWrite = new Map<string, boolean>()
-  let end = isWorkload ? START + LENGTH : 0
-  let since: number | undefined
-  let longest = 0
-  for (const { t, event } of trace) {
-    if (isWorkload && t > end) break
-    if (event.kind === 'client.requested' || event.kind === 'etcdctl.started') {
-      const line = 'url' in event ? `${event.method} ${event.url}` : 'PUT etcdctl'
-      isWrite.set(event.id, /^(PUT|DELETE) |^POST .*\/(v2\/keys|Put$|DeleteRange$)/.test(line))
-      if (isWrite.get(event.id)) since ??= t
-    }
-    if (!isWorkload && /^(client\.(responded|failed)|etcdctl\.exited)$/.test(event.kind)) end = t
-    const isAnswer =
-      (event.kind === 'etcdctl.exited' && event.code === 0) ||
-      (event.kind === 'client.chunk' && event.grpc?.messages.length === 1) ||
-      (event.kind === 'client.responded' &&
-        event.status < 300 &&
-        event.body.startsWith('{"action"'))
-    if (!isAnswer || !isWrite.get(event.id) || since === undefined) continue
-    longest = Math.max(longest, t - since)
-    since = undefined
-  }
-  return { requests: isWrite.size, longest: Math.max(longest, end - (since ?? end)) }
+function readProbe(run: Run): number {
+  const { from = 0, to = Number.NaN } = listTraffic(run, run.scenario)[0]?.longestOutage ?? {}
+  return to - from
 }
 
-test('the longest outage is that of the trace, and decides max-outage', () => {
-  fc.assert(
-    fc.property(settings, (given) => {
-      const first = run(given, 60_000_000)
-      const { requests, longest } = readTrace(first, given.isWorkload)
-      const traffic = assertDefined(listTraffic(first, first.scenario)[0], 'the step is measured')
-      const { from, to } = assertDefined(traffic.longestOutage ?? undefined, 'it has written')
-
-      expect([traffic.requests, to - from]).toEqual([requests, longest])
-      expect([longest, longest - 1].map((max) => run(given, max).expectations[0]?.holds)).toEqual([
-        true,
-        false,
-      ])
-    }),
-    { numRuns: propertyRuns(100) },
+/** Returns the longest time between two acknowledgements, as a prober of real etcd would. */
+function readWrites({ trace }: Run): number {
+  const times = [...trace].flatMap(({ t, event }) =>
+    (event.kind === 'etcdctl.exited' && event.code === 0) ||
+    (event.kind === 'client.responded' && event.status < 300)
+      ? t
+      : [],
   )
-}, 600_000)
+  // A member that returns acknowledges its old writes after the last one has been sent.
+  const during = times.filter((t) => t <= 13_000_000)
+  return Math.max(...during.slice(1).map((t, index) => t - (during[index] ?? t)))
+}
+
+test.each([
+  ['3.6', { crash: 'leader' }],
+  ['3.5', { isolate: 'leader' }],
+  ['3.6', { pause: 'follower' }],
+  ['0.4', { crash: 'leader' }],
+])(
+  'on %s, the outage of %j does not depend on the clients',
+  (version, step) => {
+    const fault = { at: '9.03s', ...step, duration: '5s' }
+    const load = (fields: object) => ({ at: '8s', workload: { for: '5s', ...fields }, as: 'load' })
+    const writes = ['m1', 'm2', 'm3'].map((to) => ({
+      at: '8s',
+      put: { key: '/a', value: 'b', to },
+      repeat: 50,
+      every: '100ms',
+      'allow-failure': true,
+    }))
+
+    const medians = [
+      medianOf(version, [load({ clients: 1, pause: '2s' }), fault], readProbe),
+      medianOf(version, [load({ clients: 5, pause: '100ms' }), fault], readProbe),
+      medianOf(version, [...writes, fault], readWrites),
+    ]
+
+    expect(Math.max(...medians) - Math.min(...medians)).toBeLessThanOrEqual(TOLERANCE_US)
+  },
+  120_000,
+)
+
+// The medians of real etcd, as in docs/fidelity.md.
+test.each([
+  [[], 0.14],
+  [[{ at: '9.05s', kill: 'leader' }], 1.24],
+  [[{ at: '9.05s', pause: 'leader', duration: '5s' }], 1.22],
+  [[{ at: '9.05s', isolate: 'leader', duration: '5s' }], 1.3],
+  [[{ at: '9.05s', kill: 'follower' }], 0.16],
+])(
+  'the outage of %j is that of etcd 3.5',
+  (faults, realSeconds) => {
+    const load = { at: '8s', workload: { for: '6s', clients: 1, pause: '1s' }, as: 'load' }
+
+    const median = medianOf('3.5', [load, ...faults], readProbe)
+
+    expect(Math.abs(median - 1e6 * realSeconds)).toBeLessThanOrEqual(TOLERANCE_US)
+  },
+  120_000,
+)
 
 test.each([
   ['3.6', { kv: 4, txn: 2, history: 1, watch: 1, lease: 1, lock: 1, election: 1 }],

@@ -45,6 +45,8 @@ export interface ClusterView {
   readonly registry: TokenView | undefined
   /** The value of the assertion `healthy`: the intended members form one cluster, and each can commit. */
   readonly healthy: boolean
+  /** The value of the assertion `quorum`: a majority of the voters is running and connected. */
+  readonly quorum: boolean
 }
 
 export const PROPERTY_KINDS = ['always', 'eventually', 'sometimes'] as const

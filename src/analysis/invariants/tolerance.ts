@@ -6,6 +6,7 @@
 // taken for one that stays wrong.
 
 import { type Micros, type SimTime, seconds } from '../../base/time.ts'
+import type { Measurement } from './margin.ts'
 
 /** The least time that a cluster gets to recover once its faults have ended. */
 export const MIN_RECOVERY_US = seconds(60)
@@ -22,6 +23,8 @@ export interface Overrun {
 export class ToleranceTimer {
   /** When the state became wrong. Undefined while it is right. */
   since: SimTime | undefined
+  /** The lowest tolerance that the state would have met so far. */
+  private neededUs: Micros = 0
   private isExceeded = false
   private readonly toleranceUs: Micros
 
@@ -39,9 +42,17 @@ export class ToleranceTimer {
   observe(now: SimTime, isWrong: boolean): Overrun | undefined {
     const { since = now, toleranceUs } = this
     const isTooLong = this.isExceeded || (isWrong && now >= this.dueAt)
+    // A state that becomes right was last wrong in the microsecond before.
+    this.neededUs = Math.max(this.neededUs, now - since - (isWrong ? 0 : 1))
     this.since = isWrong ? since : undefined
     this.isExceeded = isWrong && isTooLong
     return isTooLong ? { since, lengthUs: now - since, toleranceUs, isOngoing: isWrong } : undefined
+  }
+
+  /** @param now The time up to which a state that is still wrong has lasted. Default: that of the last call. */
+  measure(now = 0): Measurement {
+    const value = Math.max(this.neededUs, now - (this.since ?? now))
+    return { kind: 'tolerance', bound: this.toleranceUs, value, origin: 0 }
   }
 
   fork(): ToleranceTimer {

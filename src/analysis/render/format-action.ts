@@ -132,7 +132,10 @@ const OTHER_ACTIONS: {
   },
   heal: {
     shows: 'note',
-    format: ({ id }) => (id === undefined ? 'all faults are healed' : `healed: ${id}`),
+    format: ({ id, isPartial }) =>
+      id === undefined
+        ? `all faults are healed${isPartial ? ', except those that last for ever' : ''}`
+        : `healed: ${id}`,
   },
   boot: { shows: 'lane', format: formatBoot },
   reboot: { shows: 'lane', format: formatBoot },

@@ -16,6 +16,8 @@ export interface ReportedRun extends SearchedRun {
 
 interface ReportOptions extends Omit<DriverOptions<ReportedRun>, 'onRun' | 'onEnd'> {
   readonly reporter: Reporter
+  /** A shard leaves it to `merge-reports` to say that most runs had no fault. */
+  readonly isShard?: boolean
   /** Undefined for `run`, whose summary has neither coverage nor generated faults. */
   readonly formatCoverage: ((tally: SearchTally) => readonly string[]) | undefined
 }
@@ -23,7 +25,7 @@ interface ReportOptions extends Omit<DriverOptions<ReportedRun>, 'onRun' | 'onEn
 /** Runs a subject for a command, and passes the results to a reporter. A group without runs is left out. */
 export function reportSearch<Case, Result extends ReportedRun>(
   subject: Subject<Case, Result>,
-  { reporter, formatCoverage, ...options }: ReportOptions,
+  { reporter, formatCoverage, isShard, ...options }: ReportOptions,
 ): Promise<SearchOutcome> {
   const { count, signal, log } = options
   let current: RunGroup | undefined
@@ -39,6 +41,7 @@ export function reportSearch<Case, Result extends ReportedRun>(
     },
     onEnd({ tally, problems, hasPassed }) {
       const completed = tally.runs
+      const untested = tally.untested.filter(({ kind }) => !isShard || kind !== 'no-fault')
       // Only an interruption or an error ends a job that has neither passed nor found anything.
       const isAbandoned = signal?.aborted || (!hasPassed && tally.failures + problems.length === 0)
       if (current !== undefined) reporter.close?.(current)
@@ -48,10 +51,10 @@ export function reportSearch<Case, Result extends ReportedRun>(
         isStopAllowed: hasPassed,
         problems,
         unmetFiles: problems.length === 0 ? [] : tally.unmetFiles,
-        generatedFaults: formatCoverage && tally.faults,
         coverage: [
+          ...(formatCoverage && tally.faults.applied > 0 ? [tally.formatGeneratedFaults()] : []),
           ...(formatCoverage?.(tally) ?? []),
-          ...(completed > 1 ? [...tally.formatClients(), ...formatUntested(tally.untested)] : []),
+          ...(completed > 1 ? [...tally.formatClients(), ...formatUntested(untested)] : []),
         ],
       })
       for (const problem of problems) log(`${problem}\n`)

@@ -1,5 +1,8 @@
 // The data that the CLI adds to the built page, as JSON in a script element.
 
+import type { NamedMeasurement } from '../../analysis/invariants/margin.ts'
+import type { Micros } from '../../base/time.ts'
+import type { EtcdVersion } from '../../base/version.ts'
 import type { RunFailure } from '../../harness/engine/failure.ts'
 import type { ReportRow } from './report/page-report.ts'
 import type { RunFiles } from './run-spec.ts'
@@ -31,18 +34,38 @@ export interface Report {
   readonly subtitle: string
   /** Full sentences about invalid files and missing runs. */
   readonly problems: readonly string[]
-  /** Scenarios with failures come first. */
+  /** One for each scenario and version. */
   readonly results: readonly ReportedScenario[]
 }
 
 export interface ReportedScenario {
   readonly file: string
+  /** Absent unless the scenario lists versions, or the job has chosen one. */
+  readonly etcdVersion?: EtcdVersion | undefined
   /** The number of runs with each outcome. */
   readonly passed: number
   readonly expectedFailures: number
   readonly failed: number
   /** The first few failed runs. */
   readonly failures: readonly ReportedFailure[]
+  readonly runs: readonly MeasuredRun[]
+  readonly bounds: readonly ReportedBound[]
+}
+
+/** A run that has measured values. */
+export interface MeasuredRun {
+  readonly seed: string
+  /** The URL fragment that opens the run, or else the command that repeats it. */
+  readonly link?: string
+  readonly command?: string
+}
+
+/** The values of one bound in the runs of one scenario and version. */
+export interface ReportedBound extends Pick<NamedMeasurement, 'name' | 'kind'> {
+  /** For each run that has a value: its index in `runs`, its value and its margin. A `by` counts from its origin. */
+  readonly values: (readonly [run: number, value: Micros, margin: number])[]
+  /** The least that the bound allows in any run. The origin of a `by` can depend on the seed. */
+  allowed: Micros
 }
 
 export interface ReportedFailure {

@@ -131,7 +131,7 @@ export class BodySearch implements TestSubject<PlannedCase, BodyRun> {
     if (!outcome.isSkipped) requirePass(outcome, difference ?? 'Failed without any fault.')
     if (difference !== undefined) console.error(`etcdsim: "${runner.test.name}": ${difference}`)
     const cases = everyStep
-      ? listEveryStepCases(() => this.latest?.outcome ?? outcome, this.faultOptions, seed)
+      ? listEveryStepCases(() => this.latest?.outcome ?? outcome, this.faultOptions, seed, tally)
       : drawSeeds(seed)
     return limitCases(cases, runs, tally, () => this.skipped)
   }

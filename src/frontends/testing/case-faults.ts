@@ -19,6 +19,7 @@ import {
   selectSecondFaults,
   throwNoSteps,
 } from '../../search/strategies/every-step.ts'
+import type { SearchTally } from '../../search/tally.ts'
 import { listAppHosts } from '../../world/config.ts'
 import type { Case } from './case-runner.ts'
 import { type Drawn, draw, isArbitrary } from './fault-arbitrary.ts'
@@ -58,15 +59,18 @@ export function* listEveryStepCases(
   getLatest: () => Outcome<unknown>,
   options: FaultOptions,
   seed: number,
+  tally: Pick<SearchTally, 'cases'>,
 ): Generator<PlannedCase> {
   const singles = listFaultsAtSteps(getLatest(), options, seed).faults
   if (singles.length === 0) throwNoSteps()
+  tally.cases = singles.length
   for (const first of singles) {
     yield { faults: [first.steps], seed }
     if ((options.max ?? 1) === 1) continue
     const { space, faults } = listFaultsAtSteps(getLatest(), options, seed)
-    for (const next of selectSecondFaults(space, first, faults))
-      yield { faults: [first.steps, next.steps], seed }
+    const seconds = selectSecondFaults(space, first, faults)
+    tally.cases += seconds.length
+    for (const next of seconds) yield { faults: [first.steps, next.steps], seed }
   }
 }
 

@@ -195,10 +195,13 @@ export async function runSearch<Case, Result extends TestRun>(
   if (problems.length > 0)
     throw new Error([...problems, `The search had the seed ${seed}.`].join('\n'))
   const kept = examples.length === 0 ? '' : `${formatCount(examples.length, 'example')} and `
-  const outcome = tally.hasFaults
-    ? `with faults: ${tally.formatFaults()}`
-    : 'without generated faults'
-  const { runs, setAsideRuns, exemptions } = tally
+  const { runs, runsWithFaults, cases, setAsideRuns, exemptions } = tally
+  const outcome = !tally.hasFaults
+    ? ' without generated faults'
+    : `${runsWithFaults === runs ? '' : `, ${runsWithFaults} of them`} with faults: ${tally.formatFaults()}`
+  // Each first fault that has not been tried would add cases with a second.
+  const hasMore = runs + skipped !== cases && Object(options.faults).max > 1
+  const total = `${hasMore ? 'at least ' : ''}${formatCount(cases ?? 0, 'case')}`
   const counts =
     setAsideRuns === 0
       ? ` passed ${kept}${formatCount(runs, 'run')}`
@@ -207,7 +210,8 @@ export async function runSearch<Case, Result extends TestRun>(
     exemptions.every((one) => one.kind !== 'set-aside' || one.bug !== name),
   )
   const lines = [
-    `etcdsim: "${test.name}"${counts} ${outcome} (seed ${seed}).`,
+    `etcdsim: "${test.name}"${counts}${outcome} (seed ${seed}).`,
+    ...(cases === undefined ? [] : [`It tried ${runs + skipped} of ${total}.`]),
     ...tally.formatExemptions(),
     ...(setAsideRuns === 0
       ? []

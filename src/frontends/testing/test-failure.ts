@@ -64,13 +64,14 @@ export function createFailure(failed: FailedRun, thrown: unknown): Failure {
 
 /** Returns the report of a test's run at the failure that an error stands for. */
 function createTestReport(
-  { run, timeline, test, apps }: FailedRun,
+  { run, timeline, test, apps, replay }: FailedRun,
   thrown: Error,
   error: TestError,
 ): Report {
   const facts = {
     appHosts: new Set(apps.map(({ host }) => host)),
     serviceHosts: new Set(apps.flatMap(({ host, finishes }) => (finishes === 'never' ? host : []))),
+    isSearch: replay.isSearch,
     falseSince: falseSince.get(thrown),
   }
   const input = { clientRows: timeline.list(), test: facts }
@@ -117,11 +118,11 @@ function formatFailureReport(
   const { run, replay, steps, isReplay, test } = failed
   const isTestAssertion = !(thrown instanceof InvariantViolationError)
   const style = { isVerbose: isReplay, troubleshootingPage: locateTroubleshootingPage() }
-  const hasValues =
-    expected !== undefined && received !== undefined && !/^\s*Received/m.test(message)
+  const hasValues = received !== undefined && !/^\s*Received/m.test(message)
   const ownSteps = run.scenario.steps.length > 0 ? ", with the scenario's own steps" : ''
   const lines = [
-    ...(hasValues ? [`  Expected: ${toLine(expected)}`, `  Received: ${toLine(received)}`] : []),
+    ...(hasValues && expected !== undefined ? [`  Expected: ${toLine(expected)}`] : []),
+    ...(hasValues ? [`  Received: ${toLine(received)}`] : []),
     ...(/^ {2}Source: /m.test(message) ? [] : formatSource(location)),
     ...formatFacts(
       { ...report, notes: report.notes.filter((text) => !message.includes(text)) },
@@ -184,6 +185,9 @@ type TestError = Pick<RunFailure, 'message' | 'expected' | 'received' | 'locatio
 function readComparedValues(error: Error): Pick<TestError, 'expected' | 'received'> {
   const compared = Object('matcherResult' in error ? error.matcherResult : error)
   if (!('expected' in compared && 'actual' in compared)) return {}
+  // A matcher such as `.not.toContain` has no expected value.
+  if (compared.expected === undefined && compared.showDiff === false)
+    return { received: formatValue(compared.actual) }
   const [expected, received] = [formatValue(compared.expected), formatValue(compared.actual)]
   return expected === received ? {} : { expected, received }
 }

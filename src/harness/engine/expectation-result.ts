@@ -2,6 +2,7 @@
 // expectation-monitor.ts decides when.
 
 import type { ViolationData } from '../../analysis/invariants/invariant.ts'
+import type { Measurement } from '../../analysis/invariants/margin.ts'
 import type { LinearizabilityResult } from '../../analysis/linearizability/v2-checker.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
@@ -13,6 +14,7 @@ import { bindAlias } from './assertions/bind-machines.ts'
 import { assertionHolds, type Evaluation, observeAssertion } from './assertions/evaluate.ts'
 import { advanceHistory, EMPTY_HISTORY, type History } from './assertions/history.ts'
 import { checkRunLinearizability } from './assertions/linearizable.ts'
+import { measureOutage } from './assertions/outage.ts'
 import { findVacuity } from './assertions/vacuous.ts'
 import type { Aliases, RunView } from './run-view.ts'
 
@@ -24,6 +26,11 @@ export interface ExpectationResult {
   readonly holds: boolean
   /** Time at which it was decided or its tolerance ran out, or null if the run ended first. */
   readonly at: SimTime | null
+  /**
+   * The bound of a `by`, `tolerance` or `max-outage`, and its measured value. A `by` has none if it has
+   * failed, has held throughout, or is decided only at its deadline.
+   */
+  readonly measured?: Measurement
   /** @internal See `Violation.overrunEndedAt`. */
   readonly overrunEndedAt?: SimTime
   /** A clause that describes what happened instead. Empty if the expectation holds. */
@@ -143,7 +150,8 @@ export function createPass(
   const checksHistory = expectation.assertions.some(({ kind }) => kind === 'linearizable')
   const history = checksHistory ? evaluation.linearizability() : undefined
   const operations = history?.kind === 'linearizable' ? { operations: history.operations } : {}
-  return { ...pass, observed: {}, ...operations }
+  const outage = measureOutage(expectation.assertions, evaluation.view)
+  return { ...pass, observed: {}, ...operations, ...outage }
 }
 
 /**
@@ -175,6 +183,7 @@ export function describeFailure(
   return {
     ...createFailure(expectation, at, failedAssertions, observations),
     data: collectFailureData(assertions, evaluation),
+    ...measureOutage(assertions, evaluation.view),
   }
 }
 

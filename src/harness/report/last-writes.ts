@@ -31,6 +31,8 @@ export interface TestFacts {
   readonly appHosts: ReadonlySet<string>
   /** Those of them that run a service, whose reads are not the test's own. */
   readonly serviceHosts: ReadonlySet<string>
+  /** True for a run of `check`. */
+  readonly isSearch?: boolean | undefined
   /** When the condition of a `world.always` became false. */
   readonly falseSince?: SimTime | undefined
 }

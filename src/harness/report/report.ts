@@ -111,7 +111,11 @@ export function createFailureReport(simulation: Simulation, input: ReportInput):
   const run = first && first.kind !== 'system' ? rewind(simulation, first.at) : simulation
   const failures = toRunFailures(facts, simulation)
   const diagnoses = findDiagnoses(run)
-  const { events, messages } = listEvents(run, findSubject(run, first), { clientRows, diagnoses })
+  const { events, messages } = listEvents(run, findSubject(run, first), {
+    clientRows,
+    diagnoses,
+    isSearch: input.test?.isSearch,
+  })
   const writes = first ? listLastWrites(simulation, first, input.test, clientRows) : []
   const { apart, ...state } = describeClusters(run)
   const bugs = [...new Set([...run.scenario.bugs, ...bugNames(run.options)])]

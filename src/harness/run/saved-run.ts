@@ -141,6 +141,7 @@ export function parseSavedRun(content: string | Iterable<string>, file: string):
     })),
     violations,
     expectations: footer.verdicts.flatMap(toExpectationResults),
+    measured: [],
     report: () => report,
     endState: () => null,
     narratedMessages: () => [],

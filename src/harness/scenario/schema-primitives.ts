@@ -40,9 +40,16 @@ export const durationSchema = timeWithHints({
 /** The `duration` of a fault that is not meant to end. */
 export const FOREVER = 'forever'
 
+/** Like `FOREVER`, except that `heal: true` and `stop-faults` end the fault. */
+export const UNTIL_HEALED = 'until-healed'
+
+/** Prepares a generated step for its run, in which `stop-faults` must be able to end it. */
+export const toHealable = <S extends { readonly duration?: unknown }>(step: S): S =>
+  step.duration === FOREVER ? { ...step, duration: UNTIL_HEALED } : step
+
 export const faultDurationSchema = timeWithHints({
   title: 'duration',
-  pattern: `^(${FOREVER}|${DURATION_PATTERN})$`,
+  pattern: `^(${FOREVER}|${UNTIL_HEALED}|${DURATION_PATTERN})$`,
 })
 
 /** A range of durations such as `0.2ms..1.5ms`, or a single duration. */

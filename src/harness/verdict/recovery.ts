@@ -6,6 +6,8 @@ import type { KnownBug } from '../../analysis/invariants/known-bugs.ts'
 import { MIN_RECOVERY_US } from '../../analysis/invariants/tolerance.ts'
 import { type Micros, ms, type SimTime, seconds } from '../../base/time.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
+import type { Action } from '../../world/actions/action.ts'
+import { ACTION_KINDS, SLOWING } from '../../world/actions/action-properties.ts'
 import { describeViolation, type FailureFacts } from '../engine/failure.ts'
 import { rewind } from '../engine/rewind.ts'
 import type { Simulation } from '../engine/simulation.ts'
@@ -53,10 +55,15 @@ function outlastFaults(simulation: Simulation): void {
   simulation.runUntil(Math.max(simulation.now, ...ends))
 }
 
+/** No step can end a fault with `duration: forever` that has no name, so this takes an action. */
+function scheduleHeal(fork: Simulation, heal: Extract<Action, { kind: 'heal' }>): void {
+  fork.scheduleSteps([{ at: fork.stepScope.now ?? fork.now, actions: [heal] }])
+}
+
 /** Returns a fork in which all faults end now. */
 export function forkWithoutFaults(simulation: Simulation): Simulation {
   const fork = simulation.fork()
-  fork.scheduleSteps(parseSteps({ 'stop-faults': true }, fork.stepScope))
+  scheduleHeal(fork, { kind: 'heal', isFinal: true, alsoEnds: ACTION_KINDS })
   return fork
 }
 
@@ -105,7 +112,7 @@ export function recover(simulation: Simulation, check: RecoveryCheck): Simulatio
   if (fork.world.activeFaults.some(({ action }) => action.durationUs === undefined))
     outlastFaults(fork)
   else schedule([{ 'stop-faults': true }])
-  if (check.drainUs !== undefined) schedule([{ heal: true, 'allow-failure': true }])
+  if (check.drainUs !== undefined) scheduleHeal(fork, { kind: 'heal', alsoEnds: SLOWING })
   schedule(listRepairs(fork.scenario, check))
   // A replacement outlasts its fault, because the machine still has to join.
   const isSettled = () => !fork.awaitsProgress && fork.world.replacements.length === 0

@@ -2,23 +2,14 @@
 // waiver, or the audit leaves it out. That must not also excuse a member that would be down anyway. Such a
 // run is checked a second time, with those faults ended before the audit. Only the failure of that audit counts.
 
-import type { ActiveFault, Fault } from '../../world/actions/action.ts'
+import type { ActiveFault } from '../../world/actions/action.ts'
+import { SLOWING } from '../../world/actions/action-properties.ts'
 import { impactOf } from '../../world/actions/impact.ts'
 import type { Simulation } from '../engine/simulation.ts'
-import type { Step } from '../scenario/schema.ts'
 import type { Baseline } from './baseline.ts'
 import { findSeparatingFault } from './cut-off.ts'
 import type { Exemption } from './exemption.ts'
 import type { Decision } from './verdict.ts'
-
-/** The faults that only slow or lose packets, or slow a disk. Each is both an action and a key of a step. */
-export const SLOWING = [
-  'delay',
-  'reorder',
-  'duplicate',
-  'packet-loss',
-  'slow-disk',
-] as const satisfies readonly (Fault['kind'] & keyof Step)[]
 
 export const isLastingSlowness = ({ action }: ActiveFault): boolean =>
   action.durationUs === undefined && SLOWING.some((kind) => kind === action.kind)

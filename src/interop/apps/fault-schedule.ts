@@ -1,12 +1,16 @@
+import { assertDefined } from '../../base/assert.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import type { Micros, SimTime } from '../../base/time.ts'
+import type { Simulation } from '../../harness/engine/simulation.ts'
 import { listUnstartedFaults } from '../../harness/engine/step-effects.ts'
 import { parseSteps } from '../../harness/scenario/parse-steps.ts'
 import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
+import { toHealable } from '../../harness/scenario/schema-primitives.ts'
 import { markGenerated } from '../../harness/verdict/evidence/faults.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
 import { isDisruptive, isFault } from '../../world/actions/action-properties.ts'
+import { endsLastingOutage } from '../../world/actions/active-faults.ts'
 import { withoutTrigger } from '../../world/actions/triggers.ts'
 import type { Scheduler } from './runtime/scheduler.ts'
 
@@ -39,9 +43,9 @@ export class FaultSchedule {
 
   /**
    * Schedules steps whose times count from now.
-   * @param parsed The result of `parseSteps` for `faults`.
+   * @param parsed A result of `parseSteps`.
    */
-  start(faults: readonly Step[], parsed: readonly ScenarioStep[]): void {
+  start(parsed: readonly ScenarioStep[]): void {
     const { scheduler } = this
     const ends = [
       ...parsed.map(endOf),
@@ -50,10 +54,11 @@ export class FaultSchedule {
     this.extraUs = 2 * Math.max(0, ...ends)
     const actions = parsed.flatMap((step) => step.actions.map(withoutTrigger))
     this.longestUs = Math.max(0, ...actions.filter(isFault).map(({ durationUs = 0 }) => durationUs))
-    for (const [index, step] of faults.entries()) {
-      this.parsed.set(step, parsed.slice(index, index + 1))
+    for (const one of parsed) {
+      const { step } = assertDefined(one.written, 'an added step has its text')
+      this.parsed.set(step, [one])
       // The events of the current microsecond have already run, and a step precedes all events.
-      const at = scheduler.now + Math.max(1, parsed[index]?.at ?? 0)
+      const at = scheduler.now + Math.max(1, one.at)
       const isCancelled = () => at >= (this.cancelledAt ?? Number.POSITIVE_INFINITY)
       const run = () => isCancelled() || this.apply(step, at)
       if (at > scheduler.now + 1) scheduler.schedule({ at: at - 1, run, isCancelled })
@@ -99,13 +104,29 @@ export class FaultSchedule {
   private apply(written: Step, at: SimTime): void {
     const { at: _, ...untimed } = written
     const { simulation } = this.scheduler
-    const step = { at: formatDuration(at), ...untimed }
-    this.started.push(step)
+    const step = toHealable({ at: formatDuration(at), ...untimed })
     // A generated fault may have no effect, for example on a machine that another one has crashed.
     const parsed = markGenerated(parseSteps(step, simulation.stepScope))
+    if (parsed.some((one) => revivesMachine(simulation, one))) return
+    this.started.push(step)
     this.parsed.set(written, parsed)
     simulation.scheduleSteps(parsed)
   }
+}
+
+/** The search knows only the faults of the baseline, and this run may have taken down another machine. */
+function revivesMachine(run: Simulation, { actions }: ScenarioStep): boolean {
+  const mayHit = (target: string, machine: string) => target === machine || !run.machine(target)
+  return actions
+    .map(withoutTrigger)
+    .some(
+      (action) =>
+        'machine' in action &&
+        run.world.activeFaults.some(
+          ({ action: fault }) =>
+            endsLastingOutage(action.kind, fault) && mayHit(action.machine, fault.machine),
+        ),
+    )
 }
 
 /** Returns the time at which a step's faults end, or 0 if it has none. */

@@ -11,10 +11,12 @@ import { readReconfiguration } from '../../harness/engine/reconfigurations.ts'
 import { recordsOf } from '../../harness/engine/run-view.ts'
 import type { Simulation } from '../../harness/engine/simulation.ts'
 import type { TakenDiskStep } from '../../sim/host/disk-steps.ts'
-import type { Action } from '../../world/actions/action.ts'
-import { endsEtcd, isRequestAction } from '../../world/actions/action-properties.ts'
+import type { Action, Fault } from '../../world/actions/action.ts'
+import { endsEtcd, isFault, isRequestAction } from '../../world/actions/action-properties.ts'
+import { isMeantToLast } from '../../world/actions/active-faults.ts'
 import { isMemberChange } from '../../world/actions/member-changes.ts'
 import { listHosts } from '../../world/actions/role-aliases.ts'
+import { withoutTrigger } from '../../world/actions/triggers.ts'
 import { isV3Registry } from '../../world/config.ts'
 import type { Configuration } from '../../world/configuration.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
@@ -61,6 +63,8 @@ export interface ClusterProfile {
   readonly absences: readonly MachinePeriod[]
   /** When the baseline's own steps keep a member from voting. */
   readonly outages: readonly MachinePeriod[]
+  /** The faults that the user has written with `duration: forever`. A machine may be an alias. */
+  readonly lastingFaults: readonly Fault[]
   /** True if the baseline changes its members or their version, or takes one down permanently. */
   readonly managesMembers: boolean
   /** The machines without systemd. */
@@ -125,6 +129,10 @@ export function profileCluster(
     firstLeaderAt: (election?.t ?? Infinity) - origin,
     machines: names,
     ...profileMembers(simulation, origin),
+    lastingFaults: simulation.steps
+      .flatMap(({ actions }) => actions.map(withoutTrigger))
+      .filter(isFault)
+      .filter(isMeantToLast),
     bareMachines: used.flatMap(({ name, bare }) => (bare ? name : [])),
     stoppedMachines: names.filter(
       (name) =>

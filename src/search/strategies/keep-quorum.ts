@@ -1,4 +1,5 @@
-// The option `keepQuorum`. Every strategy passes the faults that it has drawn through this filter.
+// The option `keepQuorum`, and the machines that the user has taken down for ever. Every strategy
+// passes the faults that it has drawn through this filter.
 
 import { isMajority } from '../../base/majority.ts'
 import { type Micros, seconds } from '../../base/time.ts'
@@ -11,6 +12,7 @@ import {
   endOfSteps,
   type FaultSpace,
   lastsForever,
+  mayReviveMachine,
   NON_MACHINE_HOSTS,
   toMicros,
 } from '../faults/space.ts'
@@ -27,13 +29,16 @@ const REJOIN_US = seconds(15)
 const ASSUMED_SIZE = 3
 
 /**
- * With `keepQuorum`, drops each fault that could cost the cluster its quorum. Takes into account the
+ * Drops each fault that could end a `duration: forever` of the user.
+ *
+ * With `keepQuorum`, also drops each fault that could cost the cluster its quorum. Takes into account the
  * earlier faults in the list, and the baseline's voters and outages at the time of the fault.
  */
 export function keepQuorum<Fault extends DrawnFault>(
   space: FaultSpace,
-  faults: readonly Fault[],
+  drawn: readonly Fault[],
 ): readonly Fault[] {
+  const faults = drawn.filter(({ spec, host }) => !mayReviveMachine(space, spec.kind, host))
   if (!space.options.keepQuorum) return faults
   const kept: Fault[] = []
   for (const fault of faults) {

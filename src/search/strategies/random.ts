@@ -11,6 +11,7 @@ import {
   endOfSteps,
   type FaultSpace,
   hasV3,
+  mayReviveMachine,
   type Start,
   selectPeriod,
   startSteps,
@@ -236,14 +237,18 @@ function waitForRequest(
 
 function drawHost(
   random: Random,
-  { choices, cluster }: FaultSpace,
+  space: FaultSpace,
   spec: FaultSpec,
   { when }: Start,
   lag: TimedFault | undefined,
 ): string {
+  const { choices, cluster } = space
   const { host } = random.pick(choices.filter((choice) => choice.spec === spec))
   // The step that restarts etcd on a bare machine has to name that machine.
-  const needsName = spec.isIrreversible || (spec.stopsEtcd && cluster?.bareMachines.length !== 0)
+  const needsName =
+    spec.isIrreversible ||
+    (spec.stopsEtcd && cluster?.bareMachines.length !== 0) ||
+    mayReviveMachine(space, spec.kind, EVENT_MACHINE)
   if (needsName || !['network', 'machine', 'etcd', 'registrant', 'resolver'].includes(spec.on))
     return host
   if (lag !== undefined && random.chance(50)) return lag.host === 'leader' ? SLOW_LEADER : lag.host

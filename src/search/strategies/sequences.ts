@@ -6,6 +6,7 @@ import type { Random } from '../../base/random.ts'
 import { ms } from '../../base/time.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { DISK_PROCEDURES } from '../../sim/host/disk-steps.ts'
+import { hasProperty } from '../../world/actions/action-properties.ts'
 import { EVENT_MACHINE } from '../../world/actions/triggers.ts'
 import { FAULT_SPECS, type FaultKind, type FaultSpec } from '../faults/catalogue.ts'
 import {
@@ -256,6 +257,8 @@ export function drawSequences(space: FaultSpace, random: Random): readonly Step[
   const { keepQuorum } = space.options
   const { from, until, electionUs, machines, bareMachines, hasDiscovery } = selectPeriod(space)
   if (keepQuorum || bareMachines.length > 0) return []
+  // The sequences crash and boot machines by their roles, which could end an outage of the user.
+  if (space.cluster?.lastingFaults.some((fault) => hasProperty(fault, 'outage'))) return []
   // The discovery service's own etcd emits the same events of Raft.
   const onMembers = (pattern: Pattern) =>
     hasDiscovery && pattern.kind.startsWith('raft.')

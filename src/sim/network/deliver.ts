@@ -209,12 +209,13 @@ function matchResponseFault(
   connection: Connection,
   exchange: Exchange,
 ): ResponseFault | null {
-  if (network.responseFaults.length === 0 || exchange.request.isRelayed === true) return null
+  const { request } = exchange
+  if (network.responseFaults.length === 0 || request.isRelayed || request.isProbe) return null
   let hit: ResponseFault | null = null
   // Every matching fault counts this exchange, even if another one triggers on it.
   for (const fault of network.responseFaults) {
     if (fault.from !== connection.clientHost || fault.remaining === 0) continue
-    if (!matchesRequest(exchange.request, fault)) continue
+    if (!matchesRequest(request, fault)) continue
     fault.remaining -= 1
     env.countMatch(fault.fault)
     if (fault.remaining === 0) hit ??= { ...fault }

@@ -104,7 +104,7 @@ export function openExchange(
     const lookupUs = lookup.failure === 'lookup-timeout' ? LOOKUP_TIMEOUT_US : 0
     armNextTimeout(env, connection, exchange, env.now + Math.min(timeouts.dial, lookupUs))
   } else {
-    reportBlockedDial(network, env, client.host, target)
+    if (!request.isProbe) reportBlockedDial(network, env, client.host, target)
     // An unknown name fails with a zero timeout, so the failure arrives after this call returns.
     const timeout = isAbsent(network, serverHost) ? NO_ROUTE_TIMEOUT_US : NEVER
     const dialUs = resolved.kind === 'unknown' ? 0 : Math.min(timeouts.dial, timeout)
@@ -123,9 +123,9 @@ function classifyTraffic(
   clientHost: number,
   serverHost: number,
   request: HttpRequest,
-): 'recorded' | 'loopback' | 'peer-call' {
+): Exchange['traffic'] {
   if (peerMessageOf(request.body) !== undefined) return 'peer-call'
-  return clientHost === serverHost ? 'loopback' : 'recorded'
+  return clientHost === serverHost || request.isProbe ? 'unrecorded' : 'recorded'
 }
 
 /** Sends an exchange's request on its established connection. */
@@ -252,7 +252,7 @@ export function failExchange(
 ): void {
   removeExchange(network, exchange)
   closeAsClient(network, env, connection)
-  if (exchange.traffic !== 'loopback') {
+  if (exchange.traffic !== 'unrecorded') {
     const event = {
       kind: 'http.failed',
       exchange: exchange.id,

@@ -97,6 +97,12 @@ export interface HttpRequest extends RequestLabel {
    * network must not apply them to the relayed request again.
    */
   readonly isRelayed?: boolean
+  /**
+   * True for the probe of an outage. It is not recorded, and no `tamper-response` counts it.
+   *
+   * @internal
+   */
+  readonly isProbe?: true
 }
 
 /** The status and headers of a response. */

@@ -115,10 +115,10 @@ export interface Exchange {
   readonly timeouts: Timeouts
   readonly startedAt: number
   /**
-   * Whether the exchange is recorded in the trace. Loopback requests and Raft messages (`peer-call`)
-   * are omitted.
+   * Whether the exchange is recorded in the trace. Loopback requests and probes (`unrecorded`) and
+   * Raft messages (`peer-call`) are omitted.
    */
-  readonly traffic: 'recorded' | 'loopback' | 'peer-call'
+  readonly traffic: 'recorded' | 'unrecorded' | 'peer-call'
   /** The server's machine name, or the dialled address if no machine has it. */
   readonly target: string
   /** Set if a `dns` fault keeps the client from dialing. */

@@ -106,6 +106,15 @@ const PROPERTIES = {
 
 export const ACTION_KINDS: readonly string[] = Object.keys(PROPERTIES)
 
+/** The faults that only slow or lose packets, or slow a disk. Each is both an action and a key of a step. */
+export const SLOWING = [
+  'delay',
+  'reorder',
+  'duplicate',
+  'packet-loss',
+  'slow-disk',
+] as const satisfies readonly Fault['kind'][]
+
 /** The table's own keys, so that a missing row is a type error only at the table. */
 type ListedKind = keyof typeof PROPERTIES
 

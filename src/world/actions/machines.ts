@@ -15,6 +15,8 @@ import { listProcesses, signalProcess, spawnProcess } from '../processes/process
 import type { Action, ActiveFault, MachineChange } from './action.ts'
 import {
   deactivateFaults,
+  isHealedBy,
+  isMeantToLast,
   isPermanentFault,
   keepsPaused,
   keepsPoweredOff,
@@ -34,7 +36,8 @@ export function cutPower(core: Core, action: Of<'stop' | 'crash'>, number: numbe
     (fault) => fault.number !== number && keepsPoweredOff(fault, action.machine),
   )
   // Healing this fault must not boot a machine that was off for another reason.
-  if (wasOff && !isKeptOff) deactivateFaults(core, (fault) => fault.number === number)
+  if (wasOff && !isKeptOff && !isMeantToLast(action))
+    deactivateFaults(core, (fault) => fault.number === number)
 }
 
 /** Boots a machine again, unless another fault keeps it powered off. */
@@ -113,10 +116,15 @@ export function endSkew(core: Core, action: Of<'clock-skew'>): void {
  * Undoes the clock skews that have neither a name nor a duration. Those are not in `core.faults`,
  * so healing the active faults does not end them.
  */
-export function resetClocks(core: Core): void {
-  recordSkewEnds(core, () => true)
+export function resetClocks(core: Core, heal: Of<'heal'>): void {
+  recordSkewEnds(core, ({ action }) => isHealedBy(heal, action))
+  const lasting = core.effects.all.flatMap(({ action, endedAt }) =>
+    action.kind === 'clock-skew' && endedAt === null && isPermanentFault(action)
+      ? action.machine
+      : [],
+  )
   for (const machine of core.machines) {
-    if (machine.baseClock === TRUE_CLOCK) continue
+    if (machine.baseClock === TRUE_CLOCK || lasting.includes(machine.name)) continue
     machine.baseClock = TRUE_CLOCK
     adjustClock(core, machine)
   }

@@ -7,6 +7,7 @@ import { discoveryService2019 } from '../../etcd/discovery/service/2019/program.
 import { etcdctl, etcdutl } from '../../etcd/etcdctl/program.ts'
 import { createEtcdServer } from '../../etcd/server/program.ts'
 import { createEtcd04 } from '../../etcd/v04/program.ts'
+import { probeProgram } from '../../etcd/workload/probe.ts'
 import { INIT_PROGRAM } from '../../machine/init/boot.ts'
 import { STUB_PROGRAM } from '../../machine/init/stub-program.ts'
 import type { Program } from '../../sim/host/program.ts'
@@ -42,6 +43,7 @@ export function createProgramTable(hooks: WorldHooks, extra: readonly AnyProgram
     eraseProgramTypes(discoveryService2019),
     eraseProgramTypes(curl),
     eraseProgramTypes(rawRequestProgram),
+    eraseProgramTypes(probeProgram),
     eraseProgramTypes(etcdctl),
     eraseProgramTypes(etcdutl),
     ...extra,

@@ -58,7 +58,6 @@ describe('reporters', () => {
               <property name="trace-hash" value="HASH"/>
               <property name="assertions" value="0"/>
               <property name="operations" value="0"/>
-              <property name="idle-invariants" value="INVARIANTS"/>
             </properties>
           </testcase>
         </testsuite>
@@ -73,7 +72,6 @@ describe('reporters', () => {
               <property name="trace-hash" value="HASH"/>
               <property name="assertions" value="1"/>
               <property name="operations" value="0"/>
-              <property name="idle-invariants" value="INVARIANTS"/>
             </properties>
             <failure message="No etcd is running." type="failed">seed 1  5s  HASH
       No etcd is running.
@@ -176,7 +174,6 @@ describe('reports', () => {
               <property name="trace-hash" value="HASH"/>
               <property name="assertions" value="0"/>
               <property name="operations" value="0"/>
-              <property name="idle-invariants" value="INVARIANTS"/>
             </properties>
           </testcase>
         </testsuite>

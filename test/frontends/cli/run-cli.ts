@@ -64,7 +64,7 @@ export function normalizeOutput(text: string): string {
   const folder = getTempFolder()
   return (
     text
-      .replace(/(Nothing to check for |"idle-invariants" value=")[a-z0-9, -]+/g, '$1INVARIANTS')
+      .replace(/(Nothing to check for )[a-z0-9, -]+/g, '$1INVARIANTS')
       .replace(/\b(?!\d{16})[0-9a-f]{16}\b/g, 'HASH')
       .replace(/'([^'\n]*\.yaml)'/g, (quoted, path) => (path.startsWith(folder) ? path : quoted))
       .replaceAll(`${folder}/`, '')

@@ -375,3 +375,44 @@ test('a run warns of the invariants that it could not check for lack of a model'
     { kind: 'not-checked', message: expect.stringContaining('kv-matches-model') },
   ])
 })
+
+describe('a search says what it did', () => {
+  const idle = (world: World) => world.advance('2s')
+  /** Only the first run has a fault before its end. */
+  const mostlyLate = () => {
+    let count = 0
+    return fc
+      .noShrink(fc.integer())
+      .map(() => [{ at: count++ === 0 ? '1s' : '9s', pause: 'm1', duration: '1s' }])
+  }
+
+  test('warns if most runs ended before any fault, and fails under strict', async () => {
+    const { untested } = await check(1, { ...QUICK, runs: 10, faults: mostlyLate() }, idle)
+
+    expect(untested).toEqual([{ kind: 'no-fault', runs: 9 }])
+    expect(readSummary()).toContain('passed 10 runs, 1 of them with faults')
+    await expect(
+      check(1, { ...QUICK, runs: 10, faults: mostlyLate(), strict: true }, idle),
+    ).rejects.toThrow('ended before any fault began')
+  })
+
+  test('does not warn after fewer than ten runs', async () => {
+    const { untested } = await check(1, { ...QUICK, runs: 9, faults: mostlyLate() }, idle)
+
+    expect(untested).toEqual([])
+  })
+
+  test('counts the cases of everyStep, and advises only what would add more', async () => {
+    const faults = { kinds: ['pause'] } as const
+    const body = async (world: World) => {
+      await world.apply({ put: { key: '/a', value: '1' }, 'allow-failure': true })
+    }
+
+    const { runs } = await check(1, { seed: 1, everyStep: true, faults }, body)
+    expect(readSummary()).toContain(`It tried ${runs} of ${runs} case`)
+    expect(readSummary()).not.toContain('Raise')
+
+    await check(3, { seed: 1, everyStep: true, runs: 1 }, body)
+    expect(readSummary()).toMatch(/It tried 1 of \d\d+ cases/)
+  })
+})

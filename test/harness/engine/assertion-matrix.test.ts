@@ -43,6 +43,7 @@ const COMMON_STEPS: Steps = [
 const COMMON_ROWS: readonly Row[] = [
   // The etcd on `spare` has exited.
   state({ healthy: false }, { healthy: true }),
+  state({ quorum: true }, { quorum: false }),
   state({ leader: 'any' }, { leader: 'none' }),
   state({ leader: 'first' }, { leader: 'second' }),
   state({ leaders: ['first'] }, { leaders: ['others'] }),

@@ -17,6 +17,7 @@ const FIELDS: Record<Exclude<keyof ClusterView, 'leaders'> | 'keys', Read> = {
   registry: ({ registry }) => registry,
   currentMembers: ({ currentMembers }) => currentMembers,
   healthy: ({ healthy }) => healthy,
+  quorum: ({ quorum }) => quorum,
 }
 
 /** Requires after every event that a property has seen the present value. Returns calls per event. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { simulate } from '../../../src/frontends/testing/testing.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
-import { runScenario } from '../../../src/index.ts'
+import { runScenario, Simulation } from '../../../src/index.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { roundTrip, withoutSourceInfo } from './round-trip.ts'
 
@@ -41,10 +41,68 @@ for (const step of [WORKLOAD, PUTS]) {
   })
 }
 
-longTest('an outage that never ends lasts to the end of the step', () => {
-  expect(reasonsOf(WORKLOAD, bound('1s'), '{ at: 5s, crash: m1, duration: 5s }')).toMatch(
-    /from [45][\d.]*s to 9s/,
-  )
+longTest.each([WORKLOAD, PUTS])('an outage that outlasts %s counts until it ends', (step) => {
+  const reasons = reasonsOf(step, bound('5s'), '{ at: 8s, crash: m1, duration: 7s }')
+
+  expect(reasons).toMatch(/an outage of [\d.]+s, from 8s to 1[5-7]\./)
+})
+
+longTest.each([WORKLOAD, PUTS])('an outage of %s that is still open fails any bound', (step) => {
+  const crash = '{ at: 8.4s, crash: m1, duration: 5s }'
+
+  expect(reasonsOf(step, bound('1m', '9s'), crash)).toContain('writes still failed')
+  expect(reasonsOf(step, bound('1m', '9s'))).toBe('')
+})
+
+longTest('an outage that begins after the step does not count', () => {
+  expect(reasonsOf(WORKLOAD, bound('100ms'), '{ at: 9s, crash: m1, duration: 2s }')).toBe('')
+})
+
+longTest.each(['0.4', '3.6'])('the clients of a workload cause no outage on %s', (version) => {
+  const slow = 'workload: { for: 6s, clients: 1, pause: 2s }'
+
+  expect(reasonsOf(slow, bound('200ms'), '', version)).toBe('')
+})
+
+longTest.each([
+  ['clients that are cut off', '{ at: 4s, partition: [[operator], [m1]], duration: 3s }'],
+  ['a stalled disk', '{ at: 4s, slow-disk: { machine: m1, by: 3s }, duration: 1s }'],
+])('%s cause an outage', (_, fault) => {
+  expect(reasonsOf(WORKLOAD, bound('2s'), fault)).toContain('had an outage')
+})
+
+longTest.each([
+  ['3.6', '{ watch: 1 }'],
+  ['3.4', '{ v2-watch: 1 }'],
+  ['0.4', '{ v2-watch: 1 }'],
+])('a probe on %s changes no key, and no client event shows it', (version, mix) => {
+  const count = (name: string) => {
+    const text = `{ etcd-version: "${version}", cluster: { size: 3${version === '3.4' ? ', flags: [--enable-v2]' : ''} }, duration: 9s, steps: [{ at: 8s, workload: { for: 1s, clients: 1, pause: 1h, mix: ${mix} }${name} }] }`
+    const run = Simulation.start(parseScenario(text, { file: 'a.yaml', read: () => undefined }))
+    const kinds: string[] = []
+    run.runUntil('8s')
+    run.on('*', ({ event }) => kinds.push(event.kind)).runUntil('8.99s')
+    const probes = run.world.probers.resultsOf('load')?.acknowledged
+    return { probes, kinds: kinds.filter((kind) => !/^raft\.(appended|applied)$/.test(kind)) }
+  }
+
+  expect(count(', as: load')).toEqual({ ...count(''), probes: 10 })
+})
+
+longTest.each([
+  [
+    'flags: [--auto-tls, "--listen-client-urls=https://0.0.0.0:2379", "--advertise-client-urls=https://10.10.10.1:2379"]',
+    'kv',
+    true,
+  ],
+  ['flags: []', 'auth', true],
+  ['flags: [--quota-backend-bytes=1000]', 'kv', false],
+])('with %s and a mix of %s, probes are acknowledged: %s', (flags, mix, holds) => {
+  const text = `{ cluster: { size: 1, ${flags} }, duration: 9s, expect: [{ ${bound('500ms', '9s')} }], steps: [{ at: 3s, workload: { for: 5s, mix: { ${mix}: 1 } }, as: load }] }`
+
+  const run = runScenario(parseScenario(text, { file: 'a.yaml', read: () => undefined }))
+
+  expect(run.expectations[0]?.holds).toBe(holds)
 })
 
 longTest('does not pass while the step goes on, or without an acknowledged write', () => {
@@ -53,7 +111,6 @@ longTest('does not pass while the step goes on, or without an acknowledged write
   expect(reasonsOf(WORKLOAD, bound('5s', '6s'))).toContain('had not ended')
   expect(reasonsOf(PUTS, bound('5s', '6s'))).toContain('had not ended')
   expect(reasonsOf(PUTS, bound('1m'), off)).toContain('no write of "load" was acknowledged')
-  expect(reasonsOf('workload: { for: 2s, mix: { watch: 1 } }', bound('5s'))).toContain('no write')
 })
 
 longTest('a named repeated write still fails on a failed request if nothing bounds it', () => {

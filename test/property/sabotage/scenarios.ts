@@ -49,6 +49,7 @@ export const DOCUMENTED = fc.constantFrom(
  */
 const EXPECTATIONS: Record<(typeof ASSERTION_KEYS)[number], readonly Fields[]> = {
   healthy: [{ healthy: true }, { never: { healthy: false } }],
+  quorum: [{ quorum: true }, { always: { quorum: true } }],
   leader: [{ leader: 'any' }, { always: { leader: 'any' } }, { never: { leader: 'none' } }],
   leaders: [{ never: { leaders: ['m1', 'm2'] } }],
   followers: [{ followers: ['m2'] }, { never: { followers: ['m1'] } }],

@@ -43,7 +43,7 @@ export function describeStep(
       .endedBy(seq)
       .filter((fault) => !(fault.kind === 'discovery' && fault.state === 'up'))
     if (ended.length === 0) return undefined
-    if (action.id === undefined) return 'All faults are healed.'
+    if (action.id === undefined && !action.isPartial) return 'All faults are healed.'
     const cuts = ended.filter(isOneWay)
     const others = ended
       .filter((fault) => !isOneWay(fault))

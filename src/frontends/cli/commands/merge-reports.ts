@@ -14,12 +14,12 @@ import { formatSkipped } from '../error-handler.ts'
 import { openScenarios } from '../open-scenario.ts'
 import { pathKind } from '../path-kind.ts'
 import { withProgramName } from '../program-name.ts'
+import { MarginTally } from '../reporters/margins.ts'
 import { listReportFiles, openReporter, type ReporterSpec } from '../reporters/open-reporter.ts'
 import { formatInconclusive } from '../reporters/pretty.ts'
 import {
   failureKey,
   formatExemptions,
-  formatGeneratedFaults,
   formatKnownCauses,
   formatSubject,
   hasExpectedOutcome,
@@ -91,7 +91,7 @@ export async function mergeReportsCommand(
     ...formatFailures(failed, terminal.name),
     ...invalidFiles.map((file) => `FAILED  ${file} is not a valid scenario`),
     ...formatCoverage(all),
-    ...(isSearch ? [formatGeneratedFaults(tally.faults)] : []),
+    ...(isSearch ? [tally.formatGeneratedFaults()] : []),
     ...tally.formatClients(),
     ...formatUntested(tally.untested),
     ...searchProblems,
@@ -249,11 +249,13 @@ function formatSummaries(
     files.set(formatSubject(run), runs)
     runs.push(run)
   }
-  return [...files].map(([file, runs]) => {
+  return [...files].flatMap(([file, runs]) => {
     const okCount = runs.filter(hasExpectedOutcome).length
     if (runs.some((run) => isInconclusive(run.file)) && okCount === runs.length)
       return formatInconclusive(file, runs.length)
-    return `${okCount === runs.length ? 'ok    ' : 'FAILED'}  ${file.padEnd(22)} ${okCount} of ${runs.length} as expected${formatExemptions(runs)}`
+    const margins = runs.reduce((tally, run) => tally.add(run), new MarginTally())
+    const summary = `${okCount === runs.length ? 'ok    ' : 'FAILED'}  ${file.padEnd(22)} ${okCount} of ${runs.length} as expected${formatExemptions(runs)}`
+    return [summary, ...(runs.length > 1 ? margins.format({}).map((line) => `  ${line}`) : [])]
   })
 }
 

@@ -28,6 +28,7 @@ import { requireNeeds, THIS_FOLDER } from '../../../harness/run/needs.ts'
 import { parseSteps } from '../../../harness/scenario/parse-steps.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
+import { toHealable } from '../../../harness/scenario/schema-primitives.ts'
 import { serializeScenario } from '../../../harness/scenario/serialize/serialize.ts'
 import { type Baseline, observeBaseline } from '../../../harness/verdict/baseline.ts'
 import { markGenerated } from '../../../harness/verdict/evidence/faults.ts'
@@ -440,7 +441,7 @@ const toScenarioTimes = (base: Scenario, faults: readonly Step[]): readonly Step
 
 function addFaults(base: Scenario, seed: string, faults: readonly Step[]): Scenario {
   const timed = toScenarioTimes(base, faults)
-  const added = markGenerated(parseSteps(timed, Simulation.start(base).stepScope))
+  const added = markGenerated(parseSteps(timed.map(toHealable), Simulation.start(base).stepScope))
   const steps = [...base.steps, ...added].toSorted((a, b) => a.at - b.at)
   return { ...base, seed, steps, endsAt: Math.max(base.endsAt, ...added.map(({ at }) => at)) }
 }

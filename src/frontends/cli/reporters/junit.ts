@@ -1,3 +1,4 @@
+import { describeMeasurement } from '../../../analysis/invariants/margin.ts'
 import { formatIssue } from '../../../base/errors.ts'
 import type { JobInfo, Reporter, ReportOutput } from './reporter.ts'
 import { formatEarlyStop } from './reporter.ts'
@@ -134,7 +135,7 @@ function caseLines(
   report: RunReport,
   outcome: readonly string[],
 ): readonly string[] {
-  const { file, stats, totals, warnings } = report
+  const { file, stats, totals, warnings, measured = [] } = report
   const time = stats === null ? '' : ` time="${stats.seconds.toFixed(3)}"`
   const head = `    <testcase classname=${quoteAttribute(suite)} name=${quoteAttribute(formatRunName(report))}`
   const properties =
@@ -145,7 +146,7 @@ function caseLines(
           ['trace-hash', stats.traceHash ?? ''],
           ['assertions', `${totals.assertions}`],
           ['operations', `${totals.operations}`],
-          ['idle-invariants', totals.idleInvariants.join(' ')],
+          ...measured.map((one) => ['margin', describeMeasurement(one)] as const),
           ...warnings.map(({ message }) => ['warning', message] as const),
         ])
   return [

@@ -2,6 +2,7 @@ import { isSameJson } from '../../../base/json.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { formatCount, formatShare } from '../../../base/text/format-count.ts'
 import { formatSeedList, formatSeedRange } from '../seed-range.ts'
+import { MarginTally } from './margins.ts'
 import type { JobInfo, JobResult, Reporter, ReportOutput, RunGroup } from './reporter.ts'
 import { formatEarlyStop, formatVersions } from './reporter.ts'
 import {
@@ -9,7 +10,6 @@ import {
   failureKey,
   formatChecked,
   formatExemptions,
-  formatGeneratedFaults,
   formatKnownCauses,
   formatOutcome,
   formatRunStats,
@@ -41,6 +41,7 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
   let progress: Progress | undefined
   let groupChecks = new CheckTally()
   let traffic = new TrafficTally()
+  let margins = new MarginTally()
   let groupCount = 0
   /** Verdicts are withheld while a search is inconclusive, because it may still fail. */
   const withheld: { text: string; file: string; inconclusive: string }[] = []
@@ -58,6 +59,7 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       groupCount += 1
       groupChecks = new CheckTally()
       traffic = new TrafficTally()
+      margins = new MarginTally()
       failed = []
       failureKeys.clear()
       known = []
@@ -71,6 +73,7 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       checks.add(report)
       groupChecks.add(report)
       traffic.add(report)
+      margins.add(report)
       count[report.verdict === 'crashed' ? 'failed' : report.verdict] += 1
       if (!hasExpectedOutcome(report)) failed.push(runLabel(report))
       const isNewFailure = !hasExpectedOutcome(report) && !failureKeys.has(failureKey(report))
@@ -112,6 +115,7 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       const remarks = [
         ...(note === null ? [] : [`With ${note}.`]),
         ...traffic.format({ namesSeed: unit === 'seed' }),
+        ...margins.format({ isVerbose: job.isVerbose === true }),
       ]
       const remark = remarks.map((line) => `  ${line}\n`).join('')
       outVerdict(`${label}  ${name.padEnd(22)} ${runs}  ${result}${counts}\n${remark}`)
@@ -134,8 +138,6 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       if (hasOutput && (!isSummarized || job.isVerbose === true)) {
         out(`${formatTotals(count, job, end)} (${formatVersions(job)})\n`)
       }
-      const faults = end.generatedFaults
-      if (faults !== undefined && faults.applied > 0) out(`${formatGeneratedFaults(faults)}\n`)
       for (const line of end.coverage ?? []) out(`${line}\n`)
       printEarlyStop(out, job, end)
     },
@@ -197,7 +199,13 @@ function formatReport(
   const head = `${label}  ${name.padEnd(22)} ${formatRunStats(report)}${counts}${suffix}`
   const outcome = verdict === 'passed' ? [] : formatOutcome(report, output.name, isVerbose)
   const traffic = new TrafficTally().add(report).format()
-  return [head, ...[...traffic, ...outcome, ...(report.notes ?? [])].map((line) => `  ${line}`)]
+  const margins = isVerbose
+    ? new MarginTally().add(report).format({ isVerbose, namesSeed: false })
+    : []
+  return [
+    head,
+    ...[...traffic, ...margins, ...outcome, ...(report.notes ?? [])].map((line) => `  ${line}`),
+  ]
 }
 
 /** A progress line that is redrawn in place. */

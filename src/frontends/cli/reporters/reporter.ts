@@ -8,7 +8,6 @@
 import type { Issue } from '../../../base/errors.ts'
 import { formatShare } from '../../../base/text/format-count.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
-import type { FaultCounts } from '../../../harness/verdict/evidence/faults.ts'
 import type { SeedRange } from '../seed-range.ts'
 import type { RunReport } from './run-report.ts'
 
@@ -61,8 +60,6 @@ export interface JobResult {
   readonly unmetFiles?: readonly string[]
   /** For a search, the lines that say what it has reached, and what it has not tested. */
   readonly coverage?: readonly string[]
-  /** The faults that `fuzz` generated in all runs. Absent for other commands. */
-  readonly generatedFaults?: FaultCounts | undefined
 }
 
 /** Receives the results of runs, ordered by scenario and then by seed. */

@@ -13,7 +13,6 @@ import type { Report } from '../../../harness/report/report.ts'
 import type { DeterminismResult } from '../../../harness/run/determinism-check.ts'
 import { type Run, type RunCheck, selectCustomChecks } from '../../../harness/run/run.ts'
 import type { RunTotals } from '../../../harness/run/totals.ts'
-import type { FaultCounts } from '../../../harness/verdict/evidence/faults.ts'
 import {
   describeExemption,
   type Exemption,
@@ -79,6 +78,8 @@ export interface RunReport {
   readonly totals: RunTotals | null
   /** The requests of each workload that the scenario has, and of each step with `max-outage`. Absent if there are none. */
   readonly traffic?: readonly Traffic[]
+  /** See `Run.measured`. Absent if it is empty. */
+  readonly measured?: Run['measured']
   /** See `Run.evidence`. Null whenever `stats` is null. */
   readonly evidence: Run['evidence'] | null
   /** See `Run.warnings`. */
@@ -153,6 +154,7 @@ export function createRunReport(run: Run, bare: RunReport, inputs: RunReportInpu
     reasons,
     failures: run.failures,
     totals: run.totals,
+    ...(run.measured.length > 0 && { measured: run.measured }),
     evidence: run.evidence,
     warnings: run.warnings,
     details,
@@ -409,6 +411,3 @@ export function formatKnownCauses(reports: readonly RunReport[]): readonly strin
     return `${cause} with ${count}: ${formatSeedList(affected.map(runLabel), MAX_KNOWN_BUG_SEEDS)}`
   })
 }
-
-export const formatGeneratedFaults = ({ applied, effective }: FaultCounts): string =>
-  `${effective} of ${formatCount(applied, 'generated fault')} had an effect`

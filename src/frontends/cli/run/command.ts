@@ -167,6 +167,7 @@ async function runOnce(
     log: terminal.err,
     showsProgress: terminal.isErrTerminal,
     reporter,
+    isShard: (shard?.total ?? 1) > 1,
     formatCoverage: search && ((all) => (all.runs > 1 ? all.formatCoverage() : [])),
   }).finally(pool.close)
   // Warn of unused bugs and invariants, and of unmet properties, unless they have failed the job.

@@ -11,6 +11,7 @@ import { decodeUtf8, encodeUtf8 } from '../../../base/text/utf8.ts'
 import { findLeader } from '../../../sim/host/cluster-status.ts'
 import type { MemberRole, MemberView } from '../../../sim/host/member-view.ts'
 import type { RunningMember } from '../../../world/view.ts'
+import { isMachineRole } from '../../scenario/resolve/context.ts'
 import type { Assertion } from '../../scenario/scenario.ts'
 import type { StateAssertion } from '../../scenario/timing.ts'
 import { listRequestsOfRun } from '../discovery-requests.ts'
@@ -24,6 +25,8 @@ export function evaluateStateAssertion(assertion: StateAssertion, view: RunView)
   switch (assertion.kind) {
     case 'healthy':
       return isHealthy(view) === assertion.expected
+    case 'quorum':
+      return view.world.availability.hasQuorum === assertion.expected
     case 'leader':
       return assertion.machine === 'any'
         ? leaderOf(view) !== null
@@ -105,6 +108,8 @@ function readValues(assertion: StateAssertion, view: RunView): Record<string, un
   switch (assertion.kind) {
     case 'healthy':
       return { healthy: isHealthy(view) }
+    case 'quorum':
+      return { quorum: view.world.availability.hasQuorum }
     case 'leader':
       return { leader: leaderOf(view) ?? 'none' }
     case 'leaders':
@@ -130,6 +135,8 @@ function describeState(
   switch (assertion.kind) {
     case 'healthy':
       return describeHealth(view)
+    case 'quorum':
+      return describeQuorum(view)
     case 'leader':
     case 'leaders':
       return since === undefined ? describeRoles(view) : describeLeaders(view, since)
@@ -150,6 +157,8 @@ function describeState(
     case 'store': {
       const value = valueOn(view, assertion.on, assertion.key)
       if (isPaused(view, assertion.on)) return `${assertion.on} is paused`
+      if (value === undefined && isMachineRole(assertion.on))
+        return `no member has the role "${assertion.on}" (${describeRoles(view)})`
       if (value === undefined) return `no etcd member is running on ${assertion.on}`
       if (value === null) return `${assertion.on} has no ${assertion.key}`
       const shown = typeof value === 'string' ? JSON.stringify(value) : 'a directory'
@@ -170,6 +179,16 @@ export function describeHealth(view: RunView): string {
   return hasRegistryOnMachine(view)
     ? `${summary} (declare a discovery service with the key "discovery", and not as a machine)`
     : summary
+}
+
+function describeQuorum(view: RunView): string {
+  const { availability, membership } = view.world
+  const { clusterId, voters, voterIds } = membership.current
+  if (clusterId === null) return 'the cluster has not formed'
+  const absent = voterIds.length - voters.length
+  const names = [...voters, ...(absent > 0 ? [`${absent} without a machine`] : [])].join(', ')
+  const share = availability.hasQuorum ? 'a majority' : 'no majority'
+  return `${share} of the voters (${names}) is running and connected (${describeRoles(view)})`
 }
 
 /** Returns true if a member has used one of the scenario's machines as its discovery service. */

@@ -505,8 +505,13 @@ const ISSUES = {
     hint: () => 'Remove "as", or send the request that you refer to in a step of its own.',
   }),
   SCENARIO_UNUSED_REPEAT: defineIssue<object>({
-    message: () => '"repeat" only applies to requests, such as "put", "curl" or "etcdctl".',
-    hint: () => 'Remove "repeat" and "every", and write the step once for each time.',
+    message: () =>
+      '"repeat" only applies to requests, such as "put", and to faults that end after a "duration".',
+    hint: () => 'Give the fault a "duration", or write the step once for each time.',
+  }),
+  SCENARIO_OVERLAPPING_REPEAT: defineIssue<object>({
+    message: () => 'Each copy of the fault must end before the next one begins.',
+    hint: () => 'Make "every" longer than "duration". It counts from one start to the next.',
   }),
   SCENARIO_UNKNOWN_FAULT: defineIssue<UnknownName>({
     message: (d) => `Unknown fault "${d.name}".`,

@@ -26,6 +26,7 @@ import { isDefaultName, type ResolvedStep } from './steps.ts'
 
 export const ASSERTION_KEYS = [
   'healthy',
+  'quorum',
   'leader',
   'leaders',
   'followers',
@@ -152,6 +153,7 @@ function resolveClusterAssertions(input: AssertionSource): readonly Assertion[] 
   const { context, path, shape } = input
   const assertions: Assertion[] = []
   if (shape.healthy !== undefined) assertions.push({ kind: 'healthy', expected: shape.healthy })
+  if (shape.quorum !== undefined) assertions.push({ kind: 'quorum', expected: shape.quorum })
   if (shape.leader !== undefined) {
     const isNone = shape.leader === 'none'
     const isKeyword = isNone || shape.leader === 'any'

@@ -185,7 +185,7 @@ export const NETWORK_STEPS = {
     schema: z
       .union([z.literal(true), stringSchema, z.array(stringSchema).min(1)])
       .describe(
-        '`true` ends every fault: links and disks recover, and machines that were crashed, stopped or paused run again. To end only some faults, give their names. For example, `heal: cut` ends the fault whose step has `as: cut`.',
+        '`true` ends every fault except those with `duration: forever`: links and disks recover, and machines that were crashed, stopped or paused run again. To end only some faults, give their names. For example, `heal: cut` ends the fault whose step has `as: cut`.',
       ),
     resolve: (_, names) =>
       names === true ? { kind: 'heal' } : [names].flat().map((id) => ({ kind: 'heal', id })),
@@ -195,7 +195,7 @@ export const NETWORK_STEPS = {
     schema: z
       .literal(true)
       .describe(
-        'Ends every fault, like `heal: true`. Use it before a test reads the final state. Unlike `heal`, it also cancels three kinds of fault that have not started yet:\n\n- The remaining faults that a search, such as `check` or `fuzz`, has generated for this run.\n- A fault that is still waiting for the event in its `when`.\n- A `drop-message` that has not dropped its message yet.\n\nA fault that you have written yourself with a later `at` still starts.',
+        'Ends the same faults as `heal: true`. Use it before a test reads the final state. Unlike `heal`, it also cancels three kinds of fault that have not started yet:\n\n- The remaining faults that a search, such as `check` or `fuzz`, has generated for this run.\n- A fault that is still waiting for the event in its `when`.\n- A `drop-message` that has not dropped its message yet.\n\nA fault that you have written yourself with a later `at` still starts.',
       ),
     resolve: () => ({ kind: 'heal', isFinal: true }),
     serialize: (_: ActionOfKind<'heal'>) => true as const,

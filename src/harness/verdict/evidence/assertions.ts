@@ -28,7 +28,8 @@ export function listAssertedOutages({
   return expectations.flatMap(({ expectation: { timing, assertions } }) => {
     const isNever = timing.kind === 'never'
     return assertions.flatMap((one) => {
-      if (one.kind === 'healthy' && one.expected === isNever) return 'unhealthy'
+      if ((one.kind === 'healthy' || one.kind === 'quorum') && one.expected === isNever)
+        return 'unhealthy'
       if (one.kind === 'leader' && one.machine === (isNever ? 'any' : null)) return 'no-leader'
       return one.kind === 'diagnosed' && !isNever ? 'diagnosis' : []
     })

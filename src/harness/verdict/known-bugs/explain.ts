@@ -75,7 +75,7 @@ export function listKnownBugs(failures: readonly FailureFacts[], run?: RunView |
 }
 
 export const needsWorkingCluster = (assertion: Assertion): boolean =>
-  (assertion.kind === 'healthy' && assertion.expected) ||
+  ((assertion.kind === 'healthy' || assertion.kind === 'quorum') && assertion.expected) ||
   (assertion.kind === 'leader' && assertion.machine === 'any')
 
 function findBug(run: RunView, failure: FailureFacts): KnownBug | undefined {
