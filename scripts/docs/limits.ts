@@ -61,7 +61,9 @@ const SCENARIOS: readonly Limit[] = [
   ['Dashes and question marks on one line', yaml.MAX_DASHES],
   ['A time or a duration', formatDuration(MAX_DURATION_US)],
   ['Members and spares of `cluster` together', MAX_CLUSTER_SIZE],
-  ['Hosts, including those of the operator and of discovery', MAX_HOSTS],
+  ['Machines, including those of the operator and of discovery', MAX_HOSTS],
+  ['Bases in a chain of `extends`', shared.MAX_BASES],
+  ['`hosts`', shared.MAX_LISTED_HOSTS],
   ['`repeat` with `every: 0s`', shared.MAX_SIMULTANEOUS_REQUESTS],
 ]
 

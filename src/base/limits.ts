@@ -17,6 +17,10 @@ export const MAX_TRACE_LINE_BYTES = 256 * MEBIBYTE
 export const MAX_PAGE_FILE_BYTES = 128 * MEBIBYTE
 /** Each added step is validated against all earlier ones. */
 export const MAX_LINK_STEPS = 1000
+/** The files in a chain of `extends`. A system follows at most 32 to 40 links in one path. */
+export const MAX_BASES = 30
+/** The key `hosts`, whose machines share one subnet. */
+export const MAX_LISTED_HOSTS = 254
 /** `repeat` with `every: 0s`. More requests would look like a loop in which time is stuck. */
 export const MAX_SIMULTANEOUS_REQUESTS = 10_000
 

@@ -1,3 +1,4 @@
+import type { Issue } from '../errors.ts'
 import { memoize } from '../memoize.ts'
 import type { SourceText } from './source.ts'
 import { MAX_TEXT_LENGTH } from './text-length.ts'
@@ -26,7 +27,23 @@ export type YamlPath = readonly (string | number)[]
  * YAML_MANY_DOCUMENTS, YAML_SYNTAX. Empty, oversized or binary input yields a null document and one issue.
  */
 export function parseYaml(source: SourceText): YamlResult {
-  return readYaml(source, MAX_TEXT_LENGTH)
+  const result = readYaml(source, MAX_TEXT_LENGTH)
+  const cause = result.issues.length === 0 ? undefined : findPastingError(source)
+  return cause === undefined ? result : { ...result, issues: [cause] }
+}
+
+/** The parser's errors for these are about something else. */
+function findPastingError({ file, text }: SourceText): Issue | undefined {
+  const at = { severity: 'error', code: 'YAML_SYNTAX', file, column: 1 } as const
+  const fence = text.split('\n').findIndex((line) => line.startsWith('```'))
+  if (fence !== -1) {
+    const hint = 'Keep only the lines between the two fences.'
+    return { ...at, line: fence + 1, message: 'This line is a code fence of Markdown.', hint }
+  }
+  const message = 'The lines end in a carriage return without a line feed.'
+  return /^[^\n]*\r[^\n]/.test(text)
+    ? { ...at, line: 1, message, hint: 'Save the file with LF or CRLF line ends.' }
+    : undefined
 }
 
 /** Returns undefined if the node is not a map or lacks the key. */

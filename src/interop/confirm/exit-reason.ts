@@ -20,9 +20,10 @@ export function findExitReason(log: string): string {
     const reason = [...log.matchAll(pattern)].at(-1)?.[1]
     if (reason === undefined) continue
     // Raft's panics name log indexes, which depend on the number of elections. The members of a
-    // cluster are printed in Go's random map order.
+    // cluster, and the URLs that a setting lacks, are printed in Go's random map order.
     return reason
       .replace(/\(\d+\)/g, '(N)')
+      .replace(/(?<= has )\S+(?= but missing from )/, (list) => list.split(',').sort().join())
       .replace(/(?<=Members:\[).*(?=\] RemovedMemberIDs)/, (list) =>
         list
           .split(/ ?&\{ID:\w+ /)

@@ -357,6 +357,10 @@ test.for([
   ['10:00:00 C | etcdmain: a\n10:00:00 I | rafthttp: b', 'a'],
   ['panic: tocommit(12) is out of range\n\ngoroutine 1', 'panic: tocommit(N) is out of range'],
   ['flag provided but not defined: -x\nUsage:', 'flag provided but not defined: -x'],
+  [
+    '--initial-cluster has a=b,a=a but missing from c',
+    '--initial-cluster has a=a,a=b but missing from c',
+  ],
 ])('the reason for an exit is found in %j', ([log = '', reason]) => {
   expect(findExitReason(log)).toBe(reason)
 })

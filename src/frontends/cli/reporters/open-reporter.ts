@@ -1,7 +1,7 @@
 import { throwIssue } from '../../../base/errors.ts'
 import { escapeOutput } from '../../../base/text/escape.ts'
 import type { Terminal } from '../terminal.ts'
-import { appendToFile, isStream, type OutputFile } from '../write-file.ts'
+import { appendToFile, isStream, type OutputFile, writeOutputFile } from '../write-file.ts'
 import { findSummaryFile, githubReporter } from './github.ts'
 import { htmlReporter } from './html.ts'
 import { jsonReporter, ndjsonReporter } from './json.ts'
@@ -75,12 +75,20 @@ function createStandardOutput(terminal: Terminal): ReportOutput {
   return { name, env, out, outRaw, progress: canRedraw ? status : undefined }
 }
 
+/** These write a whole document at once, of which a part would be of no use. */
+const DOCUMENTS: readonly ReporterName[] = ['json', 'junit', 'html']
+
 /** The first write replaces the content of the file. */
-function createFileOutput(file: OutputFile, { name, env, files }: Terminal): ReportOutput {
+function createFileOutput(
+  file: OutputFile,
+  isDocument: boolean,
+  { name, env, files }: Terminal,
+): ReportOutput {
   let isFirst = true
   const outRaw = (text: string): void => {
     if (isFirst) files.recheck(file)
-    appendToFile(file, text, isFirst)
+    if (isDocument) writeOutputFile(file, [text])
+    else appendToFile(file, text, isFirst)
     isFirst = false
   }
   return { name, env, out: (text) => outRaw(escapeOutput(text)), outRaw, progress: undefined }
@@ -100,7 +108,8 @@ export function openReporter(
   job: JobInfo,
 ): Reporter {
   if (file === undefined) return createReporter(name, createStandardOutput(terminal), job)
-  const openFile = () => createFileOutput(toOutputFile(name, file), terminal)
+  const openFile = () =>
+    createFileOutput(toOutputFile(name, file), DOCUMENTS.includes(name), terminal)
   // The report of an earlier job must not pass for the result of this one.
   if ((name === 'junit' || name === 'json') && !isStream(file))
     createReporter(name, openFile(), { ...job, count: Infinity }).end(UNFINISHED)

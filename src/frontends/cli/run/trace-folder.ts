@@ -1,9 +1,12 @@
 import { join } from 'node:path'
+import { parseJsonObject } from '../../../base/json.ts'
 import { packageVersion } from '../../../harness/files/package.ts'
+import { readLines } from '../../../harness/files/read-file.ts'
 import type { Run } from '../../../harness/run/run.ts'
 import { serializeTrace } from '../../../harness/view/trace.ts'
 import { joinIntoBlocks } from '../buffered-output.ts'
 import type { RunReport } from '../reporters/run-report.ts'
+import { isTraceFile } from '../saved-trace.ts'
 import { createOutputDirectory, type FileGuard, writeOutputFile } from '../write-file.ts'
 
 const EXAMPLE = '--trace traces'
@@ -28,7 +31,7 @@ export class TraceFolder {
   private readonly folder: string
   private readonly guard: FileGuard
   private readonly version = packageVersion()
-  private readonly usedNames = new Set<string>()
+  private readonly usedPaths = new Set<string>()
 
   constructor(folder: string, guard: FileGuard) {
     this.folder = folder
@@ -37,20 +40,28 @@ export class TraceFolder {
 
   /** @throws {SimError} CLI_OUTPUT_CONFLICT, CLI_CANNOT_WRITE. */
   write(run: Run, report: RunReport): void {
-    const file = { path: join(this.folder, `${this.reserveName(report)}.ndjson`), example: EXAMPLE }
+    const file = { path: this.reservePath(run, report), example: EXAMPLE }
     this.guard.claim([file])
     writeOutputFile(file, joinIntoBlocks(serializeTrace(run, { version: this.version })))
   }
 
   /**
-   * Adds a numeric suffix if the name is in use, as happens when scenarios in different directories
-   * share a name.
+   * Scenarios in different directories can share a name. So this adds a number if the command has
+   * used the path, or an earlier one has written the trace of another scenario there.
    */
-  private reserveName(report: RunReport): string {
-    const baseName = toFileName(report)
-    let name = baseName
-    for (let count = 2; this.usedNames.has(name); count += 1) name = `${baseName}-${count}`
-    this.usedNames.add(name)
-    return name
+  private reservePath({ scenario }: Run, report: RunReport): string {
+    const name = toFileName(report)
+    for (let count = 1; ; count += 1) {
+      const path = join(this.folder, `${count === 1 ? name : `${name}-${count}`}.ndjson`)
+      if (this.usedPaths.has(path) || isOfOtherScenario(path, scenario)) continue
+      this.usedPaths.add(path)
+      return path
+    }
   }
+}
+
+function isOfOtherScenario(path: string, { file }: Run['scenario']): boolean {
+  const [header = ''] = isTraceFile(path) ? readLines(path) : []
+  const { kind, scenario } = parseJsonObject(header) ?? {}
+  return kind === 'etcdsim-trace' && Object(scenario).file !== file
 }

@@ -11,6 +11,7 @@ import { detectDocumentKind } from '../../../harness/scenario/lint-document.ts'
 import { parseScenario } from '../../../harness/scenario/parse.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { readSetup } from '../../../machine/init/setup.ts'
+import { validateSize } from '../../../world/world.ts'
 import { BOOT_TIME_US, probeSkipped } from '../probe-skipped.ts'
 
 type AllowedSkips = NonNullable<Scenario['allowedSkips']>
@@ -38,7 +39,13 @@ export function findNotSimulatedSettings(file: string, raw: string, accepted: Al
 }
 
 const parseFile = (file: string, raw: string): Scenario =>
-  parseScenario(raw, { file, read: new IncludedFiles(file).read })
+  parseScenario(raw, { ...new IncludedFiles(file), file })
+
+/** @throws {SimError} WORLD_TOO_MANY_MACHINES, as `run` does. */
+export function requireRunnableSize(file: string, raw: string): void {
+  if (detectDocumentKind(raw) === 'scenario')
+    validateSize(unlessInvalid(() => parseFile(file, raw)) ?? { machines: [] })
+}
 
 export const readAllowedSkips = (file: string, raw: string): AllowedSkips =>
   unlessInvalid(() => parseFile(file, raw))?.allowedSkips ?? []

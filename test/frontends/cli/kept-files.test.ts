@@ -1,0 +1,84 @@
+// A file whose name etcdsim chooses replaces no other work, and `validate` has the limits of `run`.
+
+import {
+  appendFileSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+} from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { longTest } from '../../support/long-suite.ts'
+import { IS_WINDOWS } from '../../support/platform.ts'
+import { etcdsim, getTempFolder, IDLE_MACHINE, writeTempFile } from './run-cli.ts'
+
+const folder = getTempFolder()
+
+test('a trace replaces only that of the same scenario', async () => {
+  const traces = join(folder, 'traces')
+  for (const region of ['eu', 'us']) mkdirSync(join(folder, region))
+
+  for (const region of ['eu', 'us', 'eu', 'us'])
+    await etcdsim('run', writeTempFile(`${region}/a.yaml`, IDLE_MACHINE), '--trace', traces)
+
+  expect(readdirSync(traces).sort()).toEqual(['a-1-2.ndjson', 'a-1.ndjson'])
+  expect(readFileSync(join(traces, 'a-1.ndjson'), 'utf8')).toMatch(/eu\W+a\.yaml/)
+})
+
+test('shrinking again keeps the notes in a shrunk file', async () => {
+  const file = writeTempFile('b.yaml', `${IDLE_MACHINE}expect: [{ at: 1s, leader: m1 }]\n`)
+  const shrunk = join(folder, 'out/b-1/shrunk.yaml')
+  await etcdsim('run', file, '--output', join(folder, 'out'))
+  appendFileSync(shrunk, '# My notes\n')
+
+  const { err } = await etcdsim('run', file, '--output', join(folder, 'out'))
+
+  expect(err).toContain('b-1-2/shrunk.yaml')
+  expect(readFileSync(shrunk, 'utf8')).toContain('# My notes')
+})
+
+test.each([
+  ['a Markdown fence', `\`\`\`yaml\n${IDLE_MACHINE}\`\`\`\n`, ':1:1: This line is a code fence'],
+  ['bare CR', IDLE_MACHINE.replaceAll('\n', '\r'), ':1:1: The lines end in a carriage return'],
+])('names %s as the cause', async (_, text, message) => {
+  const file = writeTempFile('pasted.yaml', text)
+
+  for (const command of ['run', 'validate']) {
+    const { code, out, err } = await etcdsim(command, file)
+    expect([code, out + err]).toEqual([2, expect.stringContaining(message)])
+  }
+})
+
+test.skipIf(IS_WINDOWS)(
+  'refuses a base that is reached through a link to its own folder',
+  async () => {
+    symlinkSync('.', join(folder, 'self'))
+    const file = writeTempFile('loop.yaml', 'extends: self/loop.yaml\n')
+
+    const { code, out } = await etcdsim('validate', file)
+
+    expect([code, out]).toEqual([2, expect.stringContaining('more than 30 bases')])
+  },
+)
+
+longTest('validate accepts a steps file that is larger than a scenario may be', async () => {
+  const steps = writeTempFile('steps.ndjson', `{"at":"1s","crash":"m1"}${' '.repeat(5 << 20)}\n`)
+  const file = writeTempFile('steps.yaml', `${IDLE_MACHINE}steps-file: steps.ndjson\n`)
+
+  expect(statSync(steps).size).toBeGreaterThan(5 << 20)
+  expect((await etcdsim('validate', file)).code).toBe(0)
+})
+
+longTest('validate refuses more machines than a run can have', async () => {
+  const machines = Array.from(
+    { length: 4200 },
+    (_, at) => `  - { name: m${at}, private-ipv4: 10.0.${at >> 7}.${(at & 127) + 1} }\n`,
+  )
+  const file = writeTempFile('many.yaml', `duration: 1s\nmachines:\n${machines.join('')}`)
+
+  const { code, err } = await etcdsim('validate', file)
+
+  expect([code, err]).toEqual([2, expect.stringContaining('WORLD_TOO_MANY_MACHINES')])
+})
