@@ -155,3 +155,16 @@ export async function saveBy(page: Page, name: RegExp): Promise<Buffer> {
   await page.getByRole('button', { name }).click()
   return readFileSync(await (await download).path())
 }
+
+/** Saves the scenario from the open dialog, and returns all its downloads by name. */
+export async function saveScenarioFiles(page: Page): Promise<Record<string, string>> {
+  const downloads: Promise<[string, string]>[] = []
+  page.on('download', (one) => {
+    downloads.push(one.path().then((path) => [one.suggestedFilename(), readFileSync(path, 'utf8')]))
+  })
+  await page.getByRole('button', { name: /^Scenario YAML/ }).click()
+  const listed = page.getByRole('dialog').getByRole('status').getByRole('listitem')
+  await listed.first().waitFor()
+  while (downloads.length < (await listed.count())) await page.waitForTimeout(20)
+  return Object.fromEntries(await Promise.all(downloads))
+}

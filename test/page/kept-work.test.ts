@@ -1,15 +1,17 @@
-import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest'
 import type { Browser, Page } from '../../scripts/tools/playwright.ts'
 import {
   actOn,
   openPage,
   pickFile,
   saveBy,
+  saveScenarioFiles,
   settled,
   shownRun,
   startBrowser,
@@ -43,6 +45,14 @@ async function runEdited(page: Page, edit: (text: string) => string): Promise<vo
   await showTab(page, 'Config')
   await editorOf(page).fill(edit(await editorOf(page).inputValue()))
   await after(page, page.getByRole('button', { name: 'Run this scenario' }).click())
+}
+
+/** Saves the scenario, and returns the downloads by name. */
+async function saveAll(page: Page): Promise<Record<string, string>> {
+  await page.getByRole('button', { name: 'Save', exact: true }).click()
+  const files = await saveScenarioFiles(page)
+  await page.getByRole('dialog').getByRole('button', { name: 'Close', exact: true }).click()
+  return files
 }
 
 async function openOwnFile(prepare = '') {
@@ -106,22 +116,101 @@ test('typed text survives other tabs and a reload, is saved, and is discarded on
   expect(errors).toEqual([])
 })
 
-test('a file that is opened again replaces the typed text only once that is saved', async () => {
+test('another text under the same name shows that text, and Back finds the edit', async () => {
   const { page } = await openOwnFile()
-  const reopen = async (title: string) => {
-    await pickFile(page, 'mine.yaml', Buffer.from(`title: ${title}\n${FAILING}`))
-    await page.locator('.title').getByText(title).waitFor()
-    await settled(page)
-    await showTab(page, 'Config')
-    return editorOf(page).inputValue()
-  }
+  const second = `title: Second\n${FAILING}`
   await runEdited(page, () => PASSING)
 
-  expect(await reopen('Second')).toBe(PASSING)
-  await page.getByRole('button', { name: 'Save', exact: true }).click()
-  await saveBy(page, /^Scenario YAML/)
-  await page.getByRole('button', { name: 'Close', exact: true }).click()
-  expect(await reopen('Third')).toBe(`title: Third\n${FAILING}`)
+  await pickFile(page, 'mine.yaml', Buffer.from(second))
+  await page.locator('.title').getByText('Second').waitFor()
+  await showTab(page, 'Config')
+  expect([await editorOf(page).inputValue(), await saveAll(page)]).toEqual([
+    second,
+    { 'mine.yaml': second },
+  ])
+  await after(page, page.goBack())
+  await showTab(page, 'Config')
+  expect(await editorOf(page).inputValue()).toBe(PASSING)
+})
+
+test('a dropped scenario that includes a file names the command that reads it', async () => {
+  const { page } = await openPage(browser)
+
+  await pickFile(page, 'mine.yaml', Buffer.from('extends: base.yaml\nduration: 1s\n'))
+
+  expect(await page.getByRole('alert').textContent()).toContain('`etcdsim playground FILE`')
+})
+
+test('a served scenario is saved as it is written, and follows its files on disk', async () => {
+  const scenario = `# Late on 3.6.
+extends: ../production.yaml
+steps:
+  - { at: 3s, crash: m1, duration: 1s }
+expect:
+  - { at: 3s, event: { kind: etcd.started, etcdVersion: "3.5" } }
+duration: 8s
+`
+  const base = 'etcd-version: ["3.5", "3.6"]\ncluster: 1\n'
+  mkdirSync(join(folder, 'cases'))
+  writeFileSync(join(folder, 'cases/a.yaml'), scenario)
+  writeFileSync(join(folder, 'production.yaml'), base)
+  const args = [
+    resolve('dist/etcdsim.js'),
+    'playground',
+    'cases/a.yaml',
+    '--no-open',
+    '--port',
+    '0',
+  ]
+  const server = spawn(process.execPath, args, { cwd: folder })
+  onTestFinished(() => void server.kill())
+  const [address] = await once(server.stdout, 'data')
+  const { page, errors } = await openPage(browser, `${address}`.trim())
+  expect(await verdictOf(page)).toBe('✓ Passed on 3.5')
+
+  await after(page, page.getByRole('combobox', { name: 'etcd version' }).selectOption('3.6'))
+  const step = "{ at: '5s', crash: 'm1', duration: '1s' }"
+  await page.evaluate(`etcdsim.load({ ...etcdsim.runSpec.value, seed: '7', steps: [${step}] })`)
+  const { 'a.yaml': saved = '', ...others } = await saveAll(page)
+  writeFileSync(join(folder, 'cases/saved.yaml'), saved)
+  const rerun = [resolve('dist/etcdsim.js'), 'run', 'cases/saved.yaml', '--etcd-version', '3.6']
+  const { status, stdout } = spawnSync(process.execPath, rerun, { cwd: folder, encoding: 'utf8' })
+  expect([await verdictOf(page), status, others]).toEqual(['✕ Failed on 3.6', 1, {}])
+  expect(stdout).toContain((await shownRun(page)).fingerprint)
+  expect(saved).toContain('# Late on 3.6.\nextends: ../production.yaml\n')
+
+  writeFileSync(join(folder, 'cases/a.yaml'), scenario.replace('"3.5"', '"3.6"'))
+  await after(page, page.reload())
+  expect(await verdictOf(page)).toBe('✓ Passed on 3.6')
+
+  await runEdited(page, (text) => `${text}etcd-version: "3.4"\n`)
+  expect(await page.evaluate('etcdsim.currentRun.value.etcdVersion')).toBe('3.4')
+  await page.getByRole('button', { name: 'Copy link' }).click()
+  expect(await page.getByRole('dialog').getByRole('alert').textContent()).toContain('No link')
+  writeFileSync(join(folder, 'cases/a.yaml'), scenario)
+  const questions: string[] = []
+  page.on('dialog', (dialog) => {
+    questions.push(dialog.message())
+    void dialog.accept()
+  })
+  await after(page, page.reload())
+  await showTab(page, 'Config')
+  expect(questions.at(-1)).toContain('cases/a.yaml has changed on disk')
+  expect([await editorOf(page).inputValue(), errors]).toEqual([scenario, []])
+})
+
+test('an edited sandbox has its new size and further spares, and a new one has no edit', async () => {
+  const { page } = await openPage(browser, '#s=sandbox:3.6:3')
+  await runEdited(page, (text) => text.replace('size: 3', 'size: 2').replace('3.6', '3.5'))
+  await showTab(page, 'Sandbox')
+  await after(page, page.getByRole('button', { name: 'Add a member' }).click())
+
+  expect(await page.getByLabel('Initial size').inputValue()).toBe('2')
+  expect(await page.getByRole('button', { name: 'Boot m4' }).isEnabled()).toBe(true)
+  expect(Object.keys(await saveAll(page))).toEqual(['sandbox-3.5-2.yaml'])
+  await after(page, page.getByLabel('Initial size').selectOption('3'))
+  await after(page, page.getByLabel('etcd version').selectOption('3.6'))
+  expect((await saveAll(page))['sandbox-3.6-3.yaml']).toContain('size: 3')
 })
 
 test('asks before a reload if the browser does not store a file', async () => {
@@ -202,6 +291,7 @@ test("a report's link opens its own run after that has been corrected", async ()
   expect([await verdictOf(page), await page.locator('.shell').count()]).toEqual(['✓ Passed', 0])
 
   await page.getByRole('link', { name: 'Report' }).click()
+  await expect.poll(() => page.title()).toBe('Report | etcdsim')
   await after(page, page.getByRole('link', { name: 'Open at the failure' }).click())
 
   expect(await verdictOf(page)).toBe('✕ Failed')

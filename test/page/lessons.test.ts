@@ -59,7 +59,7 @@ test('says that a link is from another release, until the reader closes that', a
 })
 
 test('matches the fingerprint of the CLI, before and after two faults', async () => {
-  const { page } = await openPage(browser, '#p=1.5&s=new-cluster&seed=7')
+  const { page } = await openPage(browser, '#p=1.6&s=new-cluster&seed=7')
   expect((await shownRun(page)).fingerprint).toBe(fingerprintOf('new-cluster', '--seed', '7'))
 
   await goToEnd(page)

@@ -82,16 +82,17 @@ export function setYaml(text: string, path: YamlPath, value: string): string {
   return `${text.slice(0, after).trimEnd()}\n${indent}${entry}\n${text.slice(after)}`
 }
 
-/** Appends an item, given in flow style, to the list under a top-level key, which may be missing. */
-export function appendYaml(text: string, key: string, item: string): string {
+/** Appends items, given in flow style, to the list under a top-level key, which may be missing. */
+export function appendYaml(text: string, key: string, ...items: readonly string[]): string {
+  const toLines = (indent = '') => items.map((item) => `${indent}- ${item}\n`).join('')
   const list = findYamlNode(text, [key])
   const last = list?.kind === 'list' ? list.items.at(-1) : undefined
   if (list === undefined || last === undefined) {
-    return `${removeYaml(text, [key]).trimEnd()}\n${key}:\n  - ${item}\n`
+    return `${removeYaml(text, [key]).trimEnd()}\n${key}:\n${toLines('  ')}`
   }
   const end = endOf(text, last)
-  if (isFlow(text, list)) return splice(text, end, end, `, ${item}`)
+  if (isFlow(text, list)) return splice(text, end, end, `, ${items.join(', ')}`)
   const indent = /^ */.exec(text.slice(lineStart(text, last.at.from)))?.[0]
   const after = nextLine(text, end)
-  return `${text.slice(0, after).trimEnd()}\n${indent}- ${item}\n${text.slice(after)}`
+  return `${text.slice(0, after).trimEnd()}\n${toLines(indent)}${text.slice(after)}`
 }

@@ -158,6 +158,13 @@ export function findIndentingTab(
   return undefined
 }
 
+export const unclosedBracket = (source: SourceText, offset: number): Issue =>
+  issueAt(source, locationAt(source, offset), {
+    code: 'YAML_SYNTAX',
+    message: 'A list or map in brackets is not closed.',
+    hint: `Close it with "${source.text.charAt(offset) === '{' ? '}' : ']'}" where it ends, and indent any further lines of it.`,
+  })
+
 function badIndentation(source: SourceText, location: SourceLocation, message: string): Issue {
   if (message.startsWith('Flow')) {
     return issueAt(source, location, {

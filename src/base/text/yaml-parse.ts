@@ -7,11 +7,19 @@ import {
   isSeq,
   type ParsedNode,
   parseDocument,
+  type Range,
   type Scalar,
+  visit,
 } from 'yaml'
 import type { Issue } from '../errors.ts'
 import { locationAt, quoteShort, type SourceText } from './source.ts'
-import { compareIssues, issueAtOffset, validateText, yamlErrorToIssue } from './yaml-errors.ts'
+import {
+  compareIssues,
+  issueAtOffset,
+  unclosedBracket,
+  validateText,
+  yamlErrorToIssue,
+} from './yaml-errors.ts'
 import type { YamlEntry, YamlNode, YamlResult, YamlSpan } from './yaml-node.ts'
 
 /**
@@ -50,16 +58,43 @@ export function readYaml(source: SourceText, maxLength: number): YamlResult {
   // After a syntax error, such as a missing bracket, a key may only seem to follow a comma.
   if (document.errors.length > 0)
     state.issues = state.issues.filter(({ code }) => code !== 'YAML_COMMA')
+  const unclosed =
+    document.errors.length > 0 ? findUnclosedBracket(document, source.text) : undefined
+  if (unclosed !== undefined) state.issues.push(unclosedBracket(source, unclosed))
   for (const error of document.errors) state.issues.push(yamlErrorToIssue(source, error))
   for (const warning of document.warnings) state.issues.push(yamlErrorToIssue(source, warning))
   return { document: root, issues: dropFollowOnErrors(state.issues) }
+}
+
+/**
+ * Returns the offset of the first bracket that is not closed. The parser notices that only later, where
+ * the next line or the outer bracket ends.
+ */
+function findUnclosedBracket(document: Document.Parsed, text: string): number | undefined {
+  // An unclosed quote swallows the bracket, and has an error of its own.
+  if (document.errors.some(({ message }) => message.includes('quote'))) return undefined
+  let found: Range | undefined
+  visit(document, {
+    Collection(_, { range, srcToken }) {
+      if (srcToken?.type !== 'flow-collection' || !range) return
+      const isClosed = srcToken.end[0]?.source === (text.charAt(range[0]) === '{' ? '}' : ']')
+      // An inner bracket takes the closing one of the outer.
+      if (!isClosed && (found === undefined || range[0] < found[1])) found = range
+    },
+  })
+  return found?.[0]
 }
 
 /** Returns undefined if the nesting would overflow the stack of the recursive parser. */
 function parseSafely(source: SourceText): Document.Parsed | undefined {
   if (isNestedTooDeep(source.text)) return undefined
   try {
-    return parseDocument(source.text, { prettyErrors: false, logLevel: 'error', uniqueKeys: false })
+    return parseDocument(source.text, {
+      prettyErrors: false,
+      logLevel: 'error',
+      keepSourceTokens: true,
+      uniqueKeys: false,
+    })
   } catch {
     return undefined
   }

@@ -1,7 +1,11 @@
 // The one rule for which page a run gets. docs/reference/playground.md has it as a table.
 
+import { isSameJson } from '../../base/json.ts'
+import { createSourceText } from '../../base/text/source.ts'
+import { parseYaml, toPlainValue } from '../../base/text/yaml.ts'
 import { isNotSimulated } from '../../harness/engine/failure.ts'
 import type { Run } from '../../harness/run/run.ts'
+import type { ScenarioInput } from '../../harness/scenario/schema.ts'
 import { toVerdict } from '../../harness/verdict/verdict.ts'
 import { SCENARIO_FILE } from './documents.ts'
 import type { Execution } from './execute.ts'
@@ -57,7 +61,7 @@ function isBuiltInLesson(spec: RunSpec, library: ScenarioLibrary): boolean {
   const text = spec.edits[SCENARIO_FILE] ?? builtIn
   return (
     text === builtIn ||
-    (hasEditedBuiltIn(spec, library) && expectationsOf(text) === expectationsOf(builtIn))
+    (hasEditedBuiltIn(spec, library) && isSameJson(readKeys(text).expect, readKeys(builtIn).expect))
   )
 }
 
@@ -67,10 +71,15 @@ export function hasEditedBuiltIn(spec: RunSpec, library: ScenarioLibrary): boole
   const edited = spec.edits[SCENARIO_FILE]
   if (edited === undefined)
     return Object.entries(spec.edits).some(([name, text]) => text !== library.files[name])
-  const narrationOf = (text: string) => text.match(/^\s*(text|ask|takeaway):.*/gm)?.join()
-  return builtIn !== undefined && edited !== builtIn && narrationOf(edited) === narrationOf(builtIn)
+  if (builtIn === undefined || edited === builtIn) return false
+  return isSameJson(narrationOf(edited), narrationOf(builtIn))
 }
 
-/** Returns the `expect` section of a scenario file, without comment lines and white space. */
-const expectationsOf = (text: string): string | undefined =>
-  /^expect:.*(\n([ #-].*)?)*/m.exec(text)?.[0].replace(/^ *#.*|\s/gm, '')
+const readKeys = (text: string): ScenarioInput =>
+  Object(toPlainValue(parseYaml(createSourceText('', text)).document))
+
+/** Returns the sentences of a scenario's narration, without the events to which they are bound. */
+function narrationOf(text: string): unknown {
+  const { narration = [], takeaway } = readKeys(text)
+  return [narration.map(({ ask, text }) => [ask, text]), takeaway]
+}

@@ -1,15 +1,22 @@
 import { signal } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
 import { isSameJson } from '../../base/json.ts'
+import { parseEtcdVersion } from '../../base/version.ts'
 import { COURSE, findLessonNumber, findVersionCounterpart } from '../../harness/scenario/lessons.ts'
 import { type AddedStep, formatStep, isCommand, timeOf } from './added-step.ts'
 import { copyText } from './clipboard.ts'
 import { GUIDE_PATH } from './embedded.ts'
-import { rerunWithSeed, switchScenario, undoCommands, undoStep } from './player/player.ts'
+import {
+  rerunWithSeed,
+  switchScenario,
+  switchVersion,
+  undoCommands,
+  undoStep,
+} from './player/player.ts'
 import { Verdict } from './report/failure-view.tsx'
 import { ReportLink } from './report/report.tsx'
 import { ScenarioMenu } from './scenario-menu.tsx'
-import { ExportDialog } from './stage/export-dialog.tsx'
+import { ExportDialog, isLinkRefused } from './stage/export-dialog.tsx'
 import { leaveViewpoint, viewpoint } from './stage/machine-view.ts'
 import { Inspector } from './stage/raft/inspector.tsx'
 import {
@@ -26,6 +33,7 @@ import {
   isInCourse,
   loadingScenario,
   openDialog,
+  pendingEdits,
   runSpec,
   sandbox,
 } from './state.ts'
@@ -36,9 +44,13 @@ const guideUrl = document.querySelector<HTMLLinkElement>('link[rel=help]')?.href
 
 const isCopied = signal(false)
 
-/** Copies a link to the current view to the clipboard. */
+/** Copies a link to the current view to the clipboard, or says why no link has what the page shows. */
 export async function copyLink(): Promise<void> {
-  if (hasOwnFiles.value) return
+  if (hasOwnFiles.value || Object.keys(pendingEdits.value).length > 0) {
+    isLinkRefused.value = true
+    openDialog.value = 'save'
+    return
+  }
   isCopied.value = await copyText(currentUrl())
   setTimeout(() => (isCopied.value = false), 1600)
 }
@@ -166,29 +178,43 @@ function Chip({ label, at, isShort, onUndo }: ChipProps) {
 
 /** Actions on the whole run. They appear in the header, or in the More dialog on phones. */
 function Actions({ help }: { help: string }) {
-  const { etcdVersion } = currentRun.value
+  const { etcdVersion, versions } = currentRun.value
   const counterpart = findScenario(findVersionCounterpart(builtInName.value))
-  const switchVersion = (name: string): void => {
+  const openCounterpart = (name: string): void => {
     openDialog.value = null
     void switchScenario(name)
   }
   return (
     <>
-      <span>etcd {etcdVersion}</span>
+      {versions.length === 0 ? (
+        <span>etcd {etcdVersion}</span>
+      ) : (
+        <select
+          aria-label="etcd version"
+          value={etcdVersion}
+          onChange={({ currentTarget }) =>
+            void switchVersion(parseEtcdVersion(currentTarget.value) ?? etcdVersion)
+          }
+        >
+          {[...new Set([...versions, etcdVersion])].map((version) => (
+            <option key={version} value={version}>
+              etcd {version}
+            </option>
+          ))}
+        </select>
+      )}
       {counterpart !== undefined && !isInCourse.value && (
         <button
           type="button"
           title={`Opens another scenario: ${counterpart.title}`}
-          onClick={() => switchVersion(counterpart.name)}
+          onClick={() => openCounterpart(counterpart.name)}
         >
           Open {counterpart.etcdVersion} variant
         </button>
       )}
-      {!hasOwnFiles.value && (
-        <button type="button" onClick={() => void copyLink()}>
-          {isCopied.value ? 'Copied' : 'Copy link'}
-        </button>
-      )}
+      <button type="button" onClick={() => void copyLink()}>
+        {isCopied.value ? 'Copied' : 'Copy link'}
+      </button>
       <button type="button" aria-haspopup="dialog" onClick={() => (openDialog.value = 'save')}>
         Save
       </button>

@@ -5,12 +5,11 @@ import { formatMebibytes, MAX_PAGE_FILE_BYTES } from '../../base/limits.ts'
 import { decodeText } from '../../base/text/encoding.ts'
 import { ADDED_STEPS_LABEL } from './added-step.ts'
 import { SCENARIO_FILE } from './documents.ts'
-import { load } from './player/player.ts'
+import { load, openWorkspace } from './player/player.ts'
 import { showInitialView } from './report/failures.ts'
 import type { RunSpec } from './run-spec.ts'
 import { findSandboxFor, formatSandboxName } from './sandbox.ts'
 import { activeTab, currentRun, defaultRunSpec, issues, openDialog, runSpec } from './state.ts'
-import { discardSavedDrafts } from './storage.ts'
 
 type Problem = Pick<Issue, 'file' | 'line' | 'message' | 'hint'>
 
@@ -20,6 +19,16 @@ const rejected = signal<{ readonly name: string; readonly problems: readonly Pro
 )
 
 const MAX_PROBLEMS = 5
+
+/** Names the line of a problem, and its file unless that is the one in view. */
+export function formatPlace(
+  at: { file?: string | undefined; line?: number },
+  shown: string,
+): string {
+  const { file = shown, line = 1 } = at
+  if (file === ADDED_STEPS_LABEL) return `Step ${line}`
+  return file === shown ? `Line ${line}` : `${file}:${line}`
+}
 
 /**
  * Returns true if `spec` has become the current run. If it was invalid, shows the errors in the
@@ -40,7 +49,7 @@ export function reject(name: string, problems: readonly Problem[]): void {
 
 /** Loads a run that the user has chosen. If it is invalid, keeps the current run and returns false. */
 export async function openRun(spec: RunSpec): Promise<boolean> {
-  await load(spec)
+  await load(spec, undefined, openWorkspace(spec))
   if (!confirmLoaded(spec)) return false
   if (activeTab.value === 'config') activeTab.value = 'journal'
   showInitialView()
@@ -69,7 +78,7 @@ async function readText(file: File): Promise<string> {
 }
 
 /** Opens a scenario or a trace, which may be gzipped. See `openRun`. */
-async function openFile(file: File): Promise<boolean> {
+export async function openFile(file: File): Promise<boolean> {
   const { name } = file
   let text: string
   try {
@@ -84,7 +93,6 @@ async function openFile(file: File): Promise<boolean> {
   }
   const isTrace = /\.ndjson(\.gz)?$/.test(name) || text.startsWith('{"kind":"etcdsim-trace"')
   const content = isTrace ? { edits: {}, trace: text } : { edits: { [SCENARIO_FILE]: text } }
-  discardSavedDrafts(name)
   return openRun({ scenarioName: name, file: name, steps: [], ...content })
 }
 
@@ -129,10 +137,7 @@ export function OpenFile({ onOpened }: { onOpened: () => void }) {
           </p>
           {problems.slice(0, MAX_PROBLEMS).map(({ file, line, message, hint }) => (
             <p key={`${line} ${message}`}>
-              {line !== undefined && (
-                <b>{`${file === ADDED_STEPS_LABEL ? 'Step' : 'Line'} ${line}`}</b>
-              )}{' '}
-              {message} {hint}
+              {line !== undefined && <b>{formatPlace({ file, line }, name)}</b>} {message} {hint}
             </p>
           ))}
           {problems.length > MAX_PROBLEMS && <p class="quiet">There are more errors.</p>}

@@ -14,14 +14,13 @@ import { Simulation } from '../../harness/engine/simulation.ts'
 import { responseNameOf } from '../../harness/scenario/parse-steps.ts'
 import type { Assertion, Expectation, Scenario } from '../../harness/scenario/scenario.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
-import { isRequestAction } from '../../world/actions/action-properties.ts'
 
 /**
- * Adds assertions that record a scenario's current behaviour, so that the scenario fails if the
+ * Returns assertions that record a scenario's current behaviour, so that the scenario fails if the
  * behaviour changes. They cover the result of every request, the leader and the member list before
  * each step, and the cluster's health and the keys of every running member at the end.
  */
-export function withObservedAssertions(scenario: Scenario): Scenario {
+export function listObservedAssertions(scenario: Scenario): readonly Expectation[] {
   const { steps, endsAt, etcdVersion } = scenario
   const simulation = Simulation.start(scenario)
   const expect: Expectation[] = []
@@ -55,24 +54,7 @@ export function withObservedAssertions(scenario: Scenario): Scenario {
   if (history?.kind === 'linearizable' && history.operations > 0) {
     add(endsAt, [{ kind: 'linearizable', expected: true }])
   }
-  return {
-    ...scenario,
-    // Fix the seed, because the assertions name leaders, which differ between seeds.
-    fixedSeed: true,
-    // A request whose result is asserted needs no `allow-failure`.
-    steps: steps.map((step) =>
-      step.actions.every(
-        (action) =>
-          isRequestAction(action) && !action.repetition && outcomes.get(action.id)?.endedAt,
-      )
-        ? { ...step, check: { location: null } }
-        : step,
-    ),
-    expect: [
-      ...scenario.expect,
-      ...expect.sort((a, b) => deadlineOf(a.timing) - deadlineOf(b.timing)),
-    ],
-  }
+  return expect.sort((a, b) => deadlineOf(a.timing) - deadlineOf(b.timing))
 }
 
 /** Rounds a time up to a whole second. */

@@ -1,5 +1,6 @@
 import type { EtcdVersion } from '../../base/version.ts'
 import type { AddedStep } from './added-step.ts'
+import { SCENARIO_FILE } from './documents.ts'
 
 /** The built-in scenarios by name, and the files that they reference by path. */
 export interface ScenarioLibrary {
@@ -21,6 +22,9 @@ export interface RunOptions {
   readonly failOnKnownBugs?: boolean | undefined
 }
 
+/** Texts by `SCENARIO_FILE`, or by the path under which the scenario includes them. */
+export type FileEdits = Readonly<Record<string, string>>
+
 /** The texts from which a run is made. They may hold secrets, so no link has them. */
 export interface RunFiles {
   /** The path of a custom scenario or trace. Absent for a built-in or generated scenario. */
@@ -31,10 +35,10 @@ export interface RunFiles {
   readonly trace?: string
   /** Set if `trace` is gzipped, and in base64. */
   readonly isCompressed?: true
-  /** Contents of custom or edited files, keyed by `SCENARIO_FILE` or by the path of a referenced file. */
-  readonly edits: Readonly<Record<string, string>>
-  /** Set once the editor has changed one of them, so that `file` no longer gives this run. */
-  readonly isEdited?: true
+  /** The texts of the user's files, with any edits. */
+  readonly edits: FileEdits
+  /** The text from which each edit began. Absent if there is none, so that `file` gives this run. */
+  readonly originals?: FileEdits
 }
 
 /** The inputs that determine a run and its verdict. */
@@ -62,9 +66,29 @@ export const isAsWritten = (spec: RunSpec): boolean =>
 export const builtInNameOf = ({ scenarioName, file }: RunSpec): string =>
   file === undefined ? scenarioName : ''
 
-/** Returns the spec with new texts from the editor. */
-export const withEdits = (spec: RunSpec, edits: RunFiles['edits']): RunSpec => ({
-  ...spec,
-  edits: { ...spec.edits, ...edits },
-  isEdited: true,
-})
+/** Returns the spec with new texts from the editor. A text that is its original again is no edit. */
+export function withEdits(
+  spec: RunSpec,
+  drafts: Readonly<Record<string, { readonly original: string; readonly text: string }>>,
+): RunSpec {
+  const [edits, originals] = [{ ...spec.edits }, { ...spec.originals }]
+  for (const [file, { original, text }] of Object.entries(drafts)) {
+    edits[file] = text
+    originals[file] = original
+  }
+  const undone = Object.keys(originals).filter((file) => originals[file] === edits[file])
+  return withoutEdits({ ...spec, edits, originals }, undone)
+}
+
+/** Returns the spec with the original texts of some files. Default: of all. */
+export function withoutEdits(spec: RunSpec, files = Object.keys(spec.originals ?? {})): RunSpec {
+  const { originals: known, ...rest } = spec
+  const [edits, originals] = [{ ...spec.edits }, { ...known }]
+  for (const [file, original] of Object.entries(originals).filter(([one]) => files.includes(one))) {
+    delete originals[file]
+    // The page itself has the scenario of a trace, and the files of a built-in scenario.
+    if (spec.file === undefined || (spec.trace && file === SCENARIO_FILE)) delete edits[file]
+    else edits[file] = original
+  }
+  return { ...rest, edits, ...(Object.keys(originals).length > 0 && { originals }) }
+}

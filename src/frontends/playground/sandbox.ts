@@ -6,7 +6,6 @@
 import { capabilitiesOf, type EtcdVersion, hasV3Api, parseEtcdVersion } from '../../base/version.ts'
 import type { Bootstrap } from '../../harness/scenario/schema.ts'
 import type { AddedStep, UntimedStep } from './added-step.ts'
-import type { RunSpec } from './run-spec.ts'
 
 export interface Sandbox {
   readonly version: EtcdVersion
@@ -63,27 +62,33 @@ export function parseSandboxName(name: string): Sandbox | undefined {
  * Returns the options of the sandbox that `RunSpec.scenarioName` names. Returns undefined for any
  * other scenario, including a file that is named like a sandbox.
  */
-export const sandboxOf = ({ scenarioName, file }: RunSpec): Sandbox | undefined =>
-  file === undefined ? parseSandboxName(scenarioName) : undefined
+export const sandboxOf = ({
+  scenarioName,
+  file,
+}: {
+  scenarioName: string
+  file?: string
+}): Sandbox | undefined => (file === undefined ? parseSandboxName(scenarioName) : undefined)
 
 /**
- * Returns the sandbox's scenario file. The scenario has the spares that `steps` start, and one more
- * that waits. It runs until etcd accepts membership changes, which is five seconds after the members
- * have connected.
+ * Returns the sandbox's scenario file. It runs until etcd accepts membership changes, which is five
+ * seconds after the members have connected.
  */
-export function formatSandboxScenario(
-  { version, size, bootstrap }: Sandbox,
-  steps: readonly AddedStep[],
-): string {
-  const started = steps.flatMap(({ boot, join }) => [boot, join].flat())
-  let count = size + 1
-  while (count < MAX_SANDBOX_MACHINES && started.includes(`m${count}`)) count += 1
+export function formatSandboxScenario({ version, size, bootstrap }: Sandbox): string {
   return `title: Sandbox
 description: A cluster of your own. Write keys, change the membership and inject faults.
 etcd-version: "${version}"
-cluster: { size: ${size}, bootstrap: ${bootstrap}, spares: ${count - size} }
+cluster: { size: ${size}, bootstrap: ${bootstrap}, spares: 1 }
 duration: 15s
 `
+}
+
+/** A sandbox that has a spare gets another whenever a step starts the last one. */
+export function countSpares(size: number, spares: number, steps: readonly AddedStep[]): number {
+  const started = steps.flatMap(({ boot, join }) => [boot, join].flat())
+  let count = size + spares
+  while (spares > 0 && count < MAX_SANDBOX_MACHINES && started.includes(`m${count}`)) count += 1
+  return count - size
 }
 
 /** Returns the step that removes a member through the member on the machine `via`. */

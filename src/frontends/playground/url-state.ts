@@ -5,8 +5,9 @@ import { throwIssue } from '../../base/errors.ts'
 import { TWO_WORLDS } from '../../harness/scenario/lessons.ts'
 import { throwDamagedLink } from './added-step.ts'
 import { isGeneratedScenario } from './documents.ts'
+import { workspace } from './drafts.ts'
 import { formatLink, type Link } from './link.ts'
-import { builtInNameOf, filesOf, hasOptions, type RunSpec } from './run-spec.ts'
+import { builtInNameOf, filesOf, hasOptions, type RunSpec, withEdits } from './run-spec.ts'
 import { viewpoint } from './stage/machine-view.ts'
 import { chosenView } from './stage/raft/state.ts'
 import {
@@ -18,6 +19,7 @@ import {
   findScenario,
   frameIndexOf,
   hasOwnFiles,
+  isOfEmbeddedFile,
   isReportShown,
   playback,
   RELEASE,
@@ -56,10 +58,13 @@ export function addHistoryEntry(): void {
   writeHistory('pushState')
 }
 
+/** Returns the workspace of the current entry. An entry that a link has just added has none. */
+export const readWorkspace = (): string | undefined => history.state?.workspace
+
 function writeHistory(method: 'pushState' | 'replaceState'): void {
   const link = formatCurrentLink()
   try {
-    history[method](null, '', link)
+    history[method]({ workspace: workspace.value }, '', link)
   } catch {
     // A browser refuses this in a frame with `srcdoc`, where the page works without an address.
   }
@@ -72,7 +77,17 @@ function writeHistory(method: 'pushState' | 'replaceState'): void {
  */
 export function resolveLink({ run, filesId }: Link): RunSpec {
   const { scenarioName } = run
-  if (filesId !== undefined) return { ...run, ...(findFiles(filesId) ?? throwMissingFiles()) }
+  if (filesId !== undefined) {
+    const stored = { ...run, ...(findFiles(filesId) ?? throwMissingFiles()) }
+    const own = { ...defaultRunSpec(scenarioName), ...run }
+    if (stored.originals === undefined || !isOfEmbeddedFile(stored)) return stored
+    // The edits apply to the files that the page has now, which a server may have read again.
+    const drafts = Object.entries(stored.originals).map(([file, original]) => [
+      file,
+      { original: own.edits[file] ?? original, text: stored.edits[file] },
+    ])
+    return withEdits(own, Object.fromEntries(drafts))
+  }
   if (!isGeneratedScenario(scenarioName) && findScenario(scenarioName) === undefined)
     throwDamagedLink(`this page has no scenario "${scenarioName}"`)
   const spec = { ...defaultRunSpec(scenarioName), ...run }

@@ -202,3 +202,13 @@ describe('malicious input', () => {
     )
   })
 })
+
+test.each([
+  ['steps:\n  - { at: 1s, crash: m1\n  - { at: 2s, boot: m1 }\nduration: 3s\n', 2],
+  ['steps:\n  - { at: 1s, put: { key: a }\n\n# Then.\nduration: 3s\n', 2],
+  ['steps: [\n  { at: 1s },\n  { at: 2s\n  ]\nduration: 3s\n', 3],
+])('an unclosed bracket is reported where it opens: %j', (text, line) => {
+  expect(parseYaml(createSourceText('a.yaml', text)).issues).toMatchObject([
+    { line, message: 'A list or map in brackets is not closed.' },
+  ])
+})

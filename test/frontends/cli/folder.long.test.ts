@@ -198,7 +198,7 @@ test('the library inherits the duration and the expectations of a base', async (
   const base = { extends: at('base.yaml') }
   const options = { runs: 2, seed: 1, faults: false } as const
 
-  await simulate(base, {}, (world) => {
+  await simulate({ ...base, 'etcd-version': '3.5' }, {}, (world) => {
     expect(world.simulation.scenario).toMatchObject({ endsAt: 7e6, etcdVersion: '3.5' })
   })
   await check({ ...base, 'etcd-version': '3.5' }, options)

@@ -92,7 +92,7 @@ describe('the options of a run', () => {
       fingerprint,
       verdict: { kind: 'failed' },
     })
-    expect(playValid({ ...spec, isEdited: true }).result.reproCommand).toBeNull()
+    expect(playValid({ ...spec, originals: { scenario: '' } }).result.reproCommand).toBeNull()
   })
 
   test('survive a link', () => {

@@ -47,9 +47,11 @@ longTest('exports injected faults as a scenario with the same fingerprint and tr
     { at: '15s', 'partition-oneway': { from: 'm3', to: 'm2' }, as: 'm2-m3' },
   ]
   const spec = { scenarioName: NAME, steps, edits: {} }
-  const saved = exportRun(spec, library, 'yaml').text
+  const { text, files } = exportRun(spec, library, 'yaml')
 
-  const run = runScenario(parseScenario(saved, { file: 'own.yaml', read: () => undefined }))
+  const run = runScenario(
+    parseScenario(text, { file: 'own.yaml', read: (name) => files.get(name) }),
+  )
 
   expect(run.fingerprint).toBe(playValid({ steps }).fingerprint)
   expect(run.failures.map(({ received }) => received).sort()).toEqual(
@@ -173,4 +175,29 @@ longTest('knows the machine of each member ID in the journal', () => {
   })
 
   expect(followers.sort()).toEqual(['m1 m1', 'm2 m2', 'm3 m3'])
+})
+
+test('an emptied scenario is not taken for user-data', () => {
+  const spec = { scenarioName: NAME, steps: [], edits: { scenario: '' } }
+
+  expect(lintFile('scenario', spec, library)).toMatchObject([{ code: 'TEXT_EMPTY' }])
+  expect(JSON.stringify(lintFile('scenario', spec, library))).not.toContain('cloud-config')
+})
+
+test('a failure has the line that the user wrote, although a step was added above it', () => {
+  const scenario =
+    'extends: b.yaml\nsteps:\n  - { at: 2s, get: { key: a } }\nexpect:\n  - { at: 3s, leader: none }\n'
+  const edits = { scenario, 'b.yaml': 'cluster: 1\nduration: 3s\n' }
+  const run = playValid({ file: 'a.yaml', edits, steps: [{ at: '1s', heal: true }] })
+
+  expect(run.result.failures.map(({ location }) => location?.line)).toContain(5)
+  expect(run.documents.map(({ file }) => file)).toEqual(['scenario', 'b.yaml'])
+})
+
+test('a run that fails because something is not simulated says so on its first screen', () => {
+  const scenario = 'cluster: { size: 1, flags: [--host-whitelist=a] }\nduration: 3s\n'
+
+  expect(playValid({ file: 'a.yaml', edits: { scenario } }).notice).toMatch(
+    /^The run fails. .*simulate/,
+  )
 })

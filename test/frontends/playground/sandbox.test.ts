@@ -66,7 +66,7 @@ longTest(
 longTest('the steps of a link give the same run when they are pasted into a scenario', () => {
   const steps = session({ put: { key: 'a', value: 'b', from: 'm1' } }, { isolate: 'leader' })
   const played = playValid({ scenarioName: 'sandbox:3.6:3', steps })
-  const sandbox = formatSandboxScenario({ version: '3.6', size: 3, bootstrap: 'static' }, [])
+  const sandbox = formatSandboxScenario({ version: '3.6', size: 3, bootstrap: 'static' })
   const text = `${sandbox.replace('15s', `${played.endedAt}us`)}steps: ${JSON.stringify(steps)}`
 
   const run = runScenario(parseScenario(text, { file: 'pasted.yaml', read: () => undefined }))

@@ -1,8 +1,11 @@
 import { signal, useSignal } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
 import type { Issue } from '../../../base/errors.ts'
-import { SCENARIO_FILE } from '../documents.ts'
-import { applyPendingEdits, lintDraft, load } from '../player/player.ts'
+import { SCENARIO_FILE, toDisplayPath } from '../documents.ts'
+import { drafts, workspace } from '../drafts.ts'
+import { formatPlace } from '../open-file.tsx'
+import type { EditableFile } from '../play.ts'
+import { applyPendingEdits, lintDraft, load, typeInto } from '../player/player.ts'
 import { lastFrameOf } from '../report/failures.ts'
 import {
   currentRun,
@@ -13,7 +16,6 @@ import {
   runSpec,
   sandbox,
 } from '../state.ts'
-import { drafts, storeDraft } from '../storage.ts'
 
 /** Delay between the last keystroke and validation. */
 const LINT_DELAY_MS = 250
@@ -22,11 +24,11 @@ const LINT_DELAY_MS = 250
 const revealed = signal<string | null>(null)
 const reveal = () => (revealed.value = runSpec.value.scenarioName)
 
-/** An editor for the scenario file and the machines' user-data. */
+/** An editor for the scenario file, its bases and the machines' user-data. */
 export function ConfigPanel() {
   const { documents } = currentRun.value
   const shown = useSignal(
-    Object.keys(drafts.value[runSpec.value.scenarioName] ?? {}).at(-1) ?? documents[1]?.file,
+    Object.keys(drafts.value).at(-1) ?? documents.find(({ isUserData }) => isUserData)?.file,
   )
   const document = documents.find(({ file }) => file === shown.value) ?? documents[0]
   if (document === undefined) return <p class="quiet">There is nothing to edit.</p>
@@ -44,14 +46,14 @@ export function ConfigPanel() {
             <option key={file} value={file}>
               {file === SCENARIO_FILE
                 ? 'Scenario'
-                : `${machines.join(', ')}: ${file.replace(/^.*\//, '')}`}
+                : machines.length === 0
+                  ? file
+                  : `${machines.join(', ')}: ${file.replace(/^.*\//, '')}`}
             </option>
           ))}
         </select>
       </label>
-      {hasAnswers &&
-      revealed.value !== scenarioName &&
-      !drafts.value[scenarioName]?.[SCENARIO_FILE] ? (
+      {hasAnswers && revealed.value !== scenarioName && !drafts.value[SCENARIO_FILE] ? (
         <p class="quiet">
           This file has the answers, so it appears after the last question.{' '}
           <button type="button" class="link" onClick={reveal}>
@@ -59,40 +61,41 @@ export function ConfigPanel() {
           </button>
         </p>
       ) : (
-        <Editor key={`${scenarioName} ${document.file}`} {...document} />
+        <Editor key={`${workspace.value} ${document.file}`} {...document} />
       )}
     </>
   )
 }
 
-function Editor({ file, text }: { file: string; text: string }) {
-  const { scenarioName } = runSpec.value
+function Editor({ file, text, isUserData }: EditableFile) {
+  const path = toDisplayPath(runSpec.value, file)
   const lintIssues = useSignal<readonly Issue[]>([])
   const area = useRef<HTMLTextAreaElement>(null)
-  const written = pendingEdits.value[file] ?? text
+  const written = pendingEdits.value[file]?.text ?? text
   useEffect(() => {
     let isLatest = true
     const timer = setTimeout(async () => {
-      const found = await lintDraft(file)
+      const found = await lintDraft(isUserData ? file : SCENARIO_FILE)
       if (isLatest) lintIssues.value = found
     }, LINT_DELAY_MS)
     return () => {
       isLatest = false
       clearTimeout(timer)
     }
-  }, [file, written, lintIssues])
-  const all = [...lintIssues.value, ...issues.value.filter((issue) => issue.file !== file)]
+  }, [file, isUserData, written, lintIssues])
+  // The linter has the latest issues of this file, and those of a scenario include its bases'.
+  const linted = new Set([path, ...lintIssues.value.map((issue) => issue.file)])
+  const all = [...lintIssues.value, ...issues.value.filter((issue) => !linted.has(issue.file))]
+  const isHere = (issue: Issue) => (issue.file ?? path) === path
   const isChanged = Object.keys(pendingEdits.value).length > 0
   const boot = () => load(applyPendingEdits(), sandbox.value && lastFrameOf)
   const discard = (): void => {
-    // The text of an edited run is the user's work too.
-    const kept = runSpec.value.isEdited ? text : undefined
-    if (confirm('Discard your changes to this file?')) storeDraft(scenarioName, file, kept)
+    if (confirm('Discard your changes to this file?')) typeInto(file, text)
   }
   return (
     <>
       <div class="editor">
-        <Gutter text={written} issues={lintIssues.value} />
+        <Gutter text={written} issues={lintIssues.value.filter(isHere)} />
         <textarea
           ref={area}
           aria-label={
@@ -102,13 +105,17 @@ function Editor({ file, text }: { file: string; text: string }) {
           spellcheck={false}
           value={written}
           onFocus={file === SCENARIO_FILE ? reveal : undefined}
-          onInput={({ currentTarget }) => storeDraft(scenarioName, file, currentTarget.value)}
+          onInput={({ currentTarget }) => typeInto(file, currentTarget.value)}
         />
       </div>
       <div class="editor-actions">
-        <IssueList issues={all} goTo={(issue) => goTo(area.current, issue)} />
+        <IssueList
+          issues={all}
+          path={path}
+          goTo={(issue) => isHere(issue) && goTo(area.current, issue)}
+        />
         <button type="button" class="boot" disabled={!isChanged || isBusy.value} onClick={boot}>
-          {file === SCENARIO_FILE ? 'Run this scenario' : 'Boot with this config'}
+          {isUserData ? 'Boot with this config' : 'Run this scenario'}
         </button>
         {written !== text && (
           <p class="quiet">
@@ -123,13 +130,20 @@ function Editor({ file, text }: { file: string; text: string }) {
   )
 }
 
-function IssueList({ issues, goTo }: { issues: readonly Issue[]; goTo: (issue: Issue) => void }) {
+interface IssueListProps {
+  readonly issues: readonly Issue[]
+  /** The file in the editor. */
+  readonly path: string
+  readonly goTo: (issue: Issue) => void
+}
+
+function IssueList({ issues, path, goTo }: IssueListProps) {
   return (
     <ul class="issues" id="issues" data-testid="issues">
       {issues.map((issue) => (
         <li key={`${issue.line} ${issue.column} ${issue.message}`}>
           <button type="button" onClick={() => goTo(issue)}>
-            <b class={issue.severity === 'error' ? 'bad' : ''}>Line {issue.line ?? 1}</b>{' '}
+            <b class={issue.severity === 'error' ? 'bad' : ''}>{formatPlace(issue, path)}</b>{' '}
             {issue.message} {issue.hint}
           </button>
         </li>

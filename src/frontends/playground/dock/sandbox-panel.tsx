@@ -13,7 +13,7 @@ import {
 } from '../added-step.ts'
 import { copyText } from '../clipboard.ts'
 import { canSkipWeek, hasBooted } from '../player/fault-menu.ts'
-import { injectFault, load, playAction, saveRun } from '../player/player.ts'
+import { injectFault, load, openWorkspace, playAction, saveRun } from '../player/player.ts'
 import { clustersAt } from '../quorum.ts'
 import { lastFrameOf } from '../report/failures.ts'
 import {
@@ -218,7 +218,9 @@ function ClusterOptions({ options }: { options: Sandbox }) {
   const restart = (changes: Partial<Sandbox>): void => {
     const { version, size, bootstrap } = { ...options, ...changes }
     const offered = listSandboxBootstraps(version).includes(bootstrap) ? bootstrap : 'discovery'
-    void load(defaultRunSpec(formatSandboxName({ version, size, bootstrap: offered })), lastFrameOf)
+    const known = SANDBOX_SIZES.includes(size) ? size : 3
+    const spec = defaultRunSpec(formatSandboxName({ version, size: known, bootstrap: offered }))
+    void load(spec, lastFrameOf, openWorkspace(spec))
   }
   return (
     <>
@@ -229,7 +231,7 @@ function ClusterOptions({ options }: { options: Sandbox }) {
             value={options.size}
             onChange={({ currentTarget }) => restart({ size: Number(currentTarget.value) })}
           >
-            {SANDBOX_SIZES.map((size) => (
+            {[...new Set([...SANDBOX_SIZES, options.size])].map((size) => (
               <option key={size}>{size}</option>
             ))}
           </select>
@@ -255,7 +257,7 @@ function ClusterOptions({ options }: { options: Sandbox }) {
               restart({ bootstrap: bootstraps[currentTarget.selectedIndex] ?? 'static' })
             }
           >
-            {bootstraps.map((bootstrap) => (
+            {[...new Set([...bootstraps, options.bootstrap])].map((bootstrap) => (
               <option key={bootstrap}>{bootstrap}</option>
             ))}
           </select>

@@ -1,4 +1,6 @@
-import { downloadFile, saveRun, saveScenario } from '../player/player.ts'
+import { signal } from '@preact/signals'
+import { useEffect } from 'preact/hooks'
+import { downloadFile, savedFiles, saveRun } from '../player/player.ts'
 import { currentRun, pendingEdits } from '../state.ts'
 import { viewpoint } from './machine-view.ts'
 
@@ -17,7 +19,7 @@ const EXPORTS: readonly Export[] = [
     name: 'Scenario',
     description: 'YAML with the assertions and your changes, for etcdsim run',
     needsRerun: true,
-    save: saveScenario,
+    save: () => saveRun('yaml'),
   },
   { name: 'SVG image', description: 'of the current frame', save: saveSvg },
   { name: 'PNG image', description: 'of the current frame', save: savePng },
@@ -42,13 +44,29 @@ async function savePng(): Promise<void> {
   if (png !== null) downloadFile(png, 'png')
 }
 
+/** Whether the dialog was opened in place of copying a link. */
+export const isLinkRefused = signal(false)
+
 export function ExportDialog() {
+  useEffect(
+    () => () => {
+      isLinkRefused.value = false
+      savedFiles.value = []
+    },
+    [],
+  )
   const run = viewpoint.value?.outside ?? currentRun.value
   if ('twoWorlds' in run)
     return <p>This lesson plays two scenarios. To save one, open stale-token or split-brain.</p>
   return (
     <>
       <h2>Save</h2>
+      {isLinkRefused.value && (
+        <p role="alert">
+          No link was copied, because a link cannot hold your files or edits. Share the scenario
+          instead.
+        </p>
+      )}
       {Object.keys(pendingEdits.value).length > 0 && (
         <p>The editor has changes that this run lacks. Only Scenario includes them.</p>
       )}
@@ -63,6 +81,13 @@ export function ExportDialog() {
           ),
         )}
       </ul>
+      <div role="status">
+        <ul>
+          {savedFiles.value.map((line) => (
+            <li key={line}>{line}</li>
+          ))}
+        </ul>
+      </div>
     </>
   )
 }

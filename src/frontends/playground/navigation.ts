@@ -1,0 +1,118 @@
+// Opens the run that the address asks for: at the start, after Back and Forward, and for a link.
+
+import { effect } from '@preact/signals'
+import { deepEqual } from 'fast-equals'
+import { SimError } from '../../base/errors.ts'
+import { visibleTabs } from './dock/dock.tsx'
+import { toDisplayPath } from './documents.ts'
+import { rebaseDrafts, workspace, workspaceOf } from './drafts.ts'
+import { type Link, parseLink } from './link.ts'
+import { confirmLoaded, reject } from './open-file.tsx'
+import type { PlaygroundRun } from './play.ts'
+import { cancelLoad, load, seek, toggleViewpoint, warmUpWorker } from './player/player.ts'
+import { noteRelease } from './release-notice.tsx'
+import { showInitialView } from './report/failures.ts'
+import { type RunSpec, withoutEdits } from './run-spec.ts'
+import { leaveViewpoint } from './stage/machine-view.ts'
+import { chosenView } from './stage/raft/state.ts'
+import {
+  activeTab,
+  currentRun,
+  defaultRunSpec,
+  departures,
+  embedded,
+  frameIndexOf,
+  isBusy,
+  isOfEmbeddedFile,
+  isReportShown,
+  loadingScenario,
+  runSpec,
+  selectedMachine,
+  worldsChoice,
+} from './state.ts'
+import { formatCurrentLink, readWorkspace, resolveLink, updateAddressBar } from './url-state.ts'
+
+/**
+ * Parses a URL fragment or, if it is empty, the initial fragment embedded in the page. Reports a
+ * damaged link.
+ */
+export function parseStart(hash: string): { link: Link; spec: RunSpec } | undefined {
+  try {
+    const link = parseLink(hash.length > 1 ? hash : embedded.start)
+    return link && { link, spec: resolveLink(link) }
+  } catch (thrown) {
+    if (!(thrown instanceof SimError)) throw thrown
+    reject('the link', thrown.issues)
+    return undefined
+  }
+}
+
+/** Returns a run without the edits that the reader gives up for the files on disk. */
+function reconcile(spec: RunSpec, opened: string): RunSpec {
+  if (!isOfEmbeddedFile(spec)) return spec
+  const { edits } = defaultRunSpec(spec.scenarioName)
+  const dropped = rebaseDrafts(opened, edits, (path) => toDisplayPath(spec, path))
+  return withoutEdits(spec, dropped)
+}
+
+/** Applies a URL fragment. Returns true if that started loading a run. */
+function open(hash: string): boolean {
+  const start = parseStart(hash)
+  isReportShown.value = start === undefined && embedded.report !== undefined
+  if (isReportShown.value) cancelLoad()
+  if (start === undefined) return false
+  const opened = readWorkspace() ?? workspaceOf(start.spec)
+  const [link, spec] = [start.link, reconcile(start.spec, opened)]
+  noteRelease(link, spec)
+  const { seq = 0, offset = 0 } = link.position ?? {}
+  const at = (loaded: PlaygroundRun): number => frameIndexOf(loaded.playback.frames, seq) + offset
+  const isShown = loadingScenario.value === null && !isBusy.value && deepEqual(spec, runSpec.value)
+  if (isShown) {
+    workspace.value = opened
+    leaveViewpoint()
+    departures.value = link.departures ?? []
+    worldsChoice.value = link.choice
+    seek(at(currentRun.value))
+    void restoreSelection(link)
+  } else {
+    void load(spec, at, { link, workspace: opened }).then(() => {
+      if (confirmLoaded(spec)) void restoreSelection(link)
+    })
+  }
+  return !isShown
+}
+
+/** Restores the tab, the selected machine and the viewpoint from the URL, ignoring unknown names. */
+async function restoreSelection(link: Link): Promise<void> {
+  if (link.position === undefined) showInitialView()
+  chosenView.value = link.view ?? null
+  const shown = visibleTabs().find((name) => name === link.tab)
+  if (shown !== undefined) activeTab.value = shown
+  const known = (name: string | undefined): string | null =>
+    currentRun.value.machines.find((machine) => machine.name === name)?.name ?? null
+  const viewpointMachine = known(link.viewpointMachine)
+  if (viewpointMachine !== null) await toggleViewpoint(viewpointMachine)
+  selectedMachine.value = known(link.selectedMachine) ?? viewpointMachine
+}
+
+/** Opens the run of the address, and from then on keeps the two equal. */
+export function installNavigation(): void {
+  workspace.value = readWorkspace() ?? workspaceOf(runSpec.value)
+  if (!open(location.hash)) {
+    loadingScenario.value = null
+    setTimeout(warmUpWorker, 300)
+  }
+  // The page may have rewritten the address by the time that it handles this event.
+  addEventListener('hashchange', ({ newURL }) => open(new URL(newURL).hash))
+  // Two entries can have one address, as two new sandboxes do.
+  addEventListener('popstate', () => (workspace.value = readWorkspace() ?? workspace.value))
+  let timer = 0
+  effect(() => {
+    clearTimeout(timer)
+    // While a run loads, the address may be the one that has asked for it.
+    if (isBusy.value || isReportShown.value) return
+    // The effect depends on every signal that a link describes.
+    formatCurrentLink()
+    timer = window.setTimeout(updateAddressBar, 200)
+  })
+}
