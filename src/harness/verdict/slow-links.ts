@@ -11,7 +11,7 @@ import { findSeparatingFault } from './cut-off.ts'
 import type { Exemption } from './exemption.ts'
 import type { Decision } from './verdict.ts'
 
-export const isLastingSlowness = ({ action }: ActiveFault): boolean =>
+const isLastingSlowness = ({ action }: ActiveFault): boolean =>
   action.durationUs === undefined && SLOWING.some((kind) => kind === action.kind)
 
 /** Returns what the second check holds the run to, or undefined if it needs none. */

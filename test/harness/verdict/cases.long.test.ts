@@ -200,6 +200,26 @@ describe.each(['100ms', '200ms'])('a lasting delay of %s on all links', (delay) 
   })
 })
 
+test.each<Step>([
+  { 'packet-loss': { from: '*', to: '*', rate: '1%' } },
+  { delay: { from: '*', to: '*', by: '300ms' }, duration: 'forever' },
+  { 'slow-disk': { machine: 'm1', by: '400ms' }, duration: 'forever' },
+])('%j in the body of a test excuses no member that stays down', async (step) => {
+  const faults = fc.constant([{ at: '10s', kill: 'm1' }])
+  const search = (name: string) =>
+    check(
+      { ...parse(read(name)), steps: [] },
+      { seed: 1, runs: 1, faults, shrinkTime: '0s' },
+      async (world) => {
+        await world.apply(step)
+        await world.advance('20s')
+      },
+    )
+
+  await expect(search('search-fail-no-restart-with-loss')).rejects.toThrow(/did not recover.*m1/s)
+  await search('search-pass-restart-with-loss')
+})
+
 test('a lasting delay that is longer than the time to recover fails no search', async () => {
   const text = `
 cluster: 3
