@@ -18,7 +18,7 @@ const allDrafts = signal(readStored<Record<string, Readonly<Record<string, Draft
 
 export const workspace = signal('')
 
-/** The same texts with the same options have the same workspace, however often they are opened. */
+/** Returns a key of the texts and options of a run, so that opening them again finds the drafts. */
 export function workspaceOf(spec: RunSpec): string {
   const { scenarioName, edits, trace, seed, bugs = [], etcdVersion } = withoutEdits(spec)
   return hashToHexId(JSON.stringify([scenarioName, edits, trace, seed, bugs, etcdVersion]))

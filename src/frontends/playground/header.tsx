@@ -14,6 +14,7 @@ import {
   undoStep,
 } from './player/player.ts'
 import { Verdict } from './report/failure-view.tsx'
+import { showInitialView } from './report/failures.ts'
 import { ReportLink } from './report/report.tsx'
 import { ScenarioMenu } from './scenario-menu.tsx'
 import { ExportDialog, isLinkRefused } from './stage/export-dialog.tsx'
@@ -193,7 +194,9 @@ function Actions({ help }: { help: string }) {
           aria-label="etcd version"
           value={etcdVersion}
           onChange={({ currentTarget }) =>
-            void switchVersion(parseEtcdVersion(currentTarget.value) ?? etcdVersion)
+            void switchVersion(parseEtcdVersion(currentTarget.value) ?? etcdVersion).then(
+              showInitialView,
+            )
           }
         >
           {[...new Set([...versions, etcdVersion])].map((version) => (
