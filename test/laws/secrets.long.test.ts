@@ -179,7 +179,10 @@ describe.each(FORMATS)('user-data as %s', (format) => {
         await simulate(scenario, options, body).then(() => undefined, String),
       ]
 
-      expect(errors).not.toContain(undefined)
+      expect(errors).toEqual([
+        expect.stringContaining('Rerun'),
+        expect.stringContaining('The test fails.'),
+      ])
       expect(findAll([errors.join(), ...readAll('.etcdsim')])).toEqual([])
     })
     await fc.assert(property, { numRuns: propertyRuns(10), endOnFailure: true })

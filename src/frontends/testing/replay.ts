@@ -1,5 +1,6 @@
 import { executionAsyncResource } from 'node:async_hooks'
 import { dirname, relative, resolve } from 'node:path'
+import { parse } from 'yaml'
 import { SimError, throwIssue } from '../../base/errors.ts'
 import { describeOtherRelease, UNNAMED_RELEASE } from '../../base/release.ts'
 import { shellQuote, shellQuotePath } from '../../base/text/shell-quote.ts'
@@ -12,8 +13,16 @@ import {
 import { packageVersion } from '../../harness/files/package.ts'
 import { toPortablePath, toUserShell } from '../../harness/files/platform.ts'
 import { readText } from '../../harness/files/read-file.ts'
-import type { ScenarioArgument } from '../../harness/scenario/build.ts'
+import { isScenario, type ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
+import { serializeScenario } from '../../harness/scenario/serialize/serialize.ts'
+import {
+  createReferrer,
+  hasPrivateUserData,
+  isInline,
+  listUserData,
+  mapUserData,
+} from '../../harness/scenario/user-data-reference.ts'
 import type { Baseline } from '../../harness/verdict/baseline.ts'
 import type { Input } from './inputs.ts'
 import { findJestState, findVitestCaller, listTitles } from './runners.ts'
@@ -44,6 +53,27 @@ export interface Replay {
   readonly input?: Pick<Input, 'origin' | 'text'> | undefined
   /** Without a test body, the shrunk scenario, which has its own seed and faults. On disk, the path is relative to the replay file. */
   readonly scenarioFile?: string
+}
+
+/** Returns a replay with references in place of the user-data of its faults and its drawn scenario. */
+export function withoutUserData(replay: Replay): Replay {
+  const refer = createReferrer()
+  const hide = (value: string) => (isInline(value) && refer(value)) || value
+  const { faults, drawn } = replay
+  // A resolved scenario has the text in several places, so it is saved as it would be written.
+  const scenario =
+    isScenario(drawn) && hasPrivateUserData(drawn.userDataOrigins)
+      ? parse(serializeScenario(drawn).yaml)
+      : drawn
+  return { ...replay, faults: mapUserData(faults, hide), drawn: mapUserData(scenario, hide) }
+}
+
+/** Returns the faults of a replay with the user-data that the test passes. A search has drawn other faults. */
+export function restoreUserData({ faults, isSearch }: Replay, own: unknown): readonly Step[] {
+  const refer = createReferrer()
+  const texts = isSearch ? [] : listUserData(own).filter(({ value }) => isInline(value))
+  const byReference = new Map(texts.map(({ value }) => [refer(value), value]))
+  return mapUserData(faults, (value) => byReference.get(value) ?? value)
 }
 
 /** Returns a regular expression that matches a title. */

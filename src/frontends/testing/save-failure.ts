@@ -18,7 +18,7 @@ import { serializeScenario } from '../../harness/scenario/serialize/serialize.ts
 import { serializeTrace } from '../../harness/view/trace.ts'
 import type { AppSpec } from '../../interop/apps/runtime/apps.ts'
 import type { Timeline } from '../../interop/apps/timeline.ts'
-import type { Replay, TestIdentity } from './replay.ts'
+import { type Replay, type TestIdentity, withoutUserData } from './replay.ts'
 
 /** Directory for the scenario files of failed tests, relative to the working directory. */
 export const OUTPUT_DIR = '.etcdsim'
@@ -46,7 +46,7 @@ export interface FailedRun {
 
 /** Saves a replay file, and returns the command that reruns the test: to print, and for `needs`. */
 export function saveReplay(baseName: string, replay: Replay, test: TestIdentity) {
-  const stored = { release: packageVersion(), ...replay }
+  const stored = { release: packageVersion(), ...withoutUserData(replay) }
   const file = writeOutput(`${baseName}.json`, `${JSON.stringify(stored, null, 2)}\n`)
   const format = (path: string) => toUserShell(`ETCDSIM_REPLAY=${path} ${test.command}`)
   return {
