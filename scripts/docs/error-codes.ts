@@ -96,8 +96,9 @@ function resultsOf(node: Expression): readonly Expression[] {
 function textsOf(node: Expression | undefined): readonly string[] {
   return (node === undefined ? [] : resultsOf(node)).flatMap((result) => {
     if (result.type === 'Literal' && typeof result.value === 'string') return [result.value]
-    if (result.type !== 'TemplateLiteral') return []
-    return [result.quasis.map(({ value }) => value.cooked).join('…')]
+    const template = result.type === 'TaggedTemplateExpression' ? result.quasi : result
+    if (template.type !== 'TemplateLiteral') return []
+    return [template.quasis.map(({ value }) => value.cooked).join('…')]
   })
 }
 
