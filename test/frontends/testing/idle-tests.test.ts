@@ -79,7 +79,7 @@ describe('by warns of a match that precedes the first step', () => {
     { by: '6s', event: { kind: 'raft.applied', index: 2 } },
   ])('for %j', (expectation) => {
     expect(listWarnings(expectation)).toEqual([
-      expect.stringMatching(/precedes the first step, at 5s.*"since: 0s"/),
+      expect.stringMatching(/before the step at 5s ended the boot.*"since: 0s"/),
     ])
   })
 
