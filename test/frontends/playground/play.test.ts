@@ -161,6 +161,16 @@ test.each([
   })
 })
 
+test('a claim without `until` does not cover the time that an added step appends', () => {
+  const own = 'cluster: 1\nexpect: [{ always: { leader: any }, since: 5s }]\nduration: 6s\n'
+  const spec = { scenarioName: 'own', steps: [{ at: '7s', crash: 'm1' }], edits: {} } as const
+  const { text: saved } = exportRun(spec, { ...library, scenarios: { own } }, 'yaml')
+  const run = runScenario(parseScenario(saved, { file: 'own.yaml', read: () => undefined }))
+
+  expect(run.scenario.endsAt).toBeGreaterThan(7e6)
+  expect(run.expectations.map(({ holds }) => holds)).toEqual([true])
+})
+
 test('labels a step that no button creates with its own text', () => {
   expect(formatStep({ crash: ['m1', 'm2'], duration: '5s' })).toBe('crash: [m1, m2], duration: 5s')
 })
