@@ -2,7 +2,7 @@ export const REDACTED = 'REDACTED'
 
 const SECRET_NAME = String.raw`[\w-]*(?:pass(?:wd|word|phrase)?|pwd|secret|credentials?|(?:api|access|private)[_-]?key|(?:auth|access|api)[_-]token)(?:[_-]?(?:hash|key))?`
 
-export const hasSecretName = (name: string): boolean =>
+const hasSecretName = (name: string): boolean =>
   new RegExp(`^${SECRET_NAME}$`, 'i').test(name) && !/^(--?|ETCD_)auth.token$/i.test(name)
 
 /**

@@ -78,7 +78,7 @@ async function readText(file: File): Promise<string> {
 }
 
 /** Opens a scenario or a trace, which may be gzipped. See `openRun`. */
-export async function openFile(file: File): Promise<boolean> {
+async function openFile(file: File): Promise<boolean> {
   const { name } = file
   let text: string
   try {

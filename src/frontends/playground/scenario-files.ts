@@ -67,7 +67,7 @@ export function generate({ scenarioName, seed = '1', bugs = [], etcdVersion }: R
 }
 
 /** Returns an included file that came with a built-in scenario or a trace, so that the user lacks it. */
-export function readSuppliedFile(spec: RunSpec, library: ScenarioLibrary, path: string) {
+function readSuppliedFile(spec: RunSpec, library: ScenarioLibrary, path: string) {
   const bytes = readSavedRun(spec)?.replay.files.get(path)
   if (bytes !== undefined) return decodeDocument(bytes)
   return spec.file === undefined ? library.files[path] : undefined

@@ -123,7 +123,7 @@ const CLOUD_CONFIG_KEY =
 /**
  * Repairs YAML syntax errors one at a time. Returns the repaired text and an issue for each error.
  */
-export function repairSyntax(source: SourceText): RepairResult {
+function repairSyntax(source: SourceText): RepairResult {
   const [first] = explainCloudConfig(source)
   if (first?.code.startsWith('TEXT_') === true) {
     return { parsed: source, issues: [first], isReadable: false }
