@@ -6,7 +6,7 @@ import { expect, test } from 'vitest'
 import { simulate } from '../../src/frontends/testing/testing.ts'
 import { builtinPath, builtinScenarios } from '../../src/harness/files/package.ts'
 import type { ScenarioArgument } from '../../src/harness/scenario/build.ts'
-import { parseScenario } from '../../src/harness/scenario/parse.ts'
+import { parseScenarioWithWarnings } from '../../src/harness/scenario/parse.ts'
 import { runScenario, type Scenario } from '../../src/index.ts'
 import { loadScenario } from '../../src/node.ts'
 import { BUG_NAMES } from '../../src/world/bugs/registry.ts'
@@ -23,8 +23,9 @@ const SCENARIOS = [
   ...[...builtinScenarios(), ...BUG_NAMES.map((name) => `bugs/${name}`)].map((name) =>
     loadScenario(builtinPath(name), name),
   ),
-  ...listDocumentedScenarios().map(({ name, text }) =>
-    parseScenario(text, { file: name, read: () => undefined }),
+  ...listDocumentedScenarios().flatMap(
+    ({ name, text }) =>
+      parseScenarioWithWarnings(text, { file: name, read: () => undefined }).variants,
   ),
 ]
 
