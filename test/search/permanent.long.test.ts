@@ -101,7 +101,7 @@ test('a defect that the end of a fault repairs is found only by one that never e
       expect.stringMatching(/^These faults never ended: partition/),
     ]),
   })
-  expect(yaml).toMatch(/steps:\n {2}- \{ at: \w+, isolate: \w+, duration: forever \}\n(?! )/)
+  expect(yaml).toMatch(/steps:\n {2}- \{ at: \w+, isolate: \w+, duration: until-healed \}\n(?! )/)
   expect(runText(yaml).violations[0]?.invariant).toBe('leader-elected')
 })
 

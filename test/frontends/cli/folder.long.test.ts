@@ -80,8 +80,8 @@ test('the reporters and --failed keep the versions apart', async () => {
     /id="embedded-content">(.*?)<\/script>/.exec(read('html'))?.[1] ?? '',
   )
   expect(report.results).toMatchObject([
-    { failed: 1, failures: [{ link: expect.stringContaining('etcd=3.6') }] },
     { passed: 1 },
+    { failed: 1, failures: [{ link: expect.stringContaining('etcd=3.6') }] },
   ])
   expect(Object.keys(scenarios[0].edits)).toEqual(['../base.yaml', 'scenario'])
   expect(verdictsOf(await etcdsim('run', '--failed', at('json')))).toEqual(['FAILED a@3.6'])
