@@ -26,7 +26,7 @@ function listChanges(lesson: PlaygroundRun) {
 test.each(COURSE.filter((name) => name !== TWO_WORLDS.name))(
   'a copy of %s plays as the lesson',
   (scenarioName) => {
-    const edits = { scenario: LIBRARY.scenarios[scenarioName] ?? '' }
+    const edits = { ...LIBRARY.files, scenario: LIBRARY.scenarios[scenarioName] ?? '' }
     const copy = { scenarioName: 'copy', file: 'copy.yaml', edits }
     const changes = listChanges(playValid({ scenarioName }))
     const builtIn = changes.map((steps) => playValid({ scenarioName, steps }, { scenarioName }))

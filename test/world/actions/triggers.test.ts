@@ -55,7 +55,7 @@ longTest('a half-counted trigger survives forking and saving', () => {
   const scenario = threeMachines({ steps: PAUSE_SECOND })
   const run = Simulation.start(scenario)
   run.runUntil(seconds(2))
-  const { yaml, files } = serializeScenario(scenario)
+  const { yaml, files } = serializeScenario(scenario, () => null)
   const saved = parseScenario(yaml, { file: 'saved.yaml', read: (file) => files.get(file) })
   const copies = [run.fork(), Simulation.start(saved), run]
   for (const copy of copies) copy.runUntil(seconds(8))
