@@ -180,7 +180,7 @@ const FLAGS_3_4: readonly FlagRow[] = [
   ...IGNORED.map((name): FlagRow => [name, { kind: 'ignored' }, '', 'logs-or-resources']),
 ]
 
-/** The flags that 3.4 gained after the simulated release, by the first release. Source: etcd, etcdmain/config.go. */
+/** The flags that 3.4 gained after 3.4.23, each with the patch release that added it. Source: etcd, etcdmain/config.go. */
 const LATER_IN_3_4: readonly (readonly [release: string, row: FlagRow])[] = [
   ['3.4.25', ['listen-client-http-urls', URLS, '', 'not-simulated']],
   ['3.4.25', ['tls-max-version', TEXT, '', 'not-simulated']],
