@@ -21,9 +21,9 @@ interface PageState {
   readonly isBusy: { readonly value: boolean }
   readonly pendingEdits: { readonly value: Readonly<Record<string, { text: string }>> }
   installNavigation(): void
+  installFileDrop(): void
   defaultRunSpec(name: string): RunSpec
   openRun(spec: RunSpec): Promise<boolean>
-  openFile(file: File): Promise<boolean>
   typeInto(file: string, text: string): void
   applyPendingEdits(): RunSpec
   load(spec: RunSpec): Promise<void>
@@ -167,6 +167,7 @@ export class BrowserTab<Tag> {
       },
     })
     this.page.installNavigation()
+    this.page.installFileDrop()
     return this.page
   }
 
@@ -178,6 +179,13 @@ export class BrowserTab<Tag> {
     this.tag = to.tag
     this.listeners.get('popstate')?.({})
     if (to.hash !== from?.hash) this.listeners.get('hashchange')?.({ newURL: `file:///${to.hash}` })
+  }
+
+  /** Drops a valid file on the page, and waits until it is the current run. */
+  async drop(file: File): Promise<void> {
+    const before = this.page.runSpec.value
+    this.listeners.get('drop')?.({ dataTransfer: { files: [file] }, preventDefault() {} })
+    while (this.page.runSpec.value === before) await setImmediate()
   }
 
   /** Waits until the page has nothing more to do. */

@@ -164,7 +164,7 @@ const COMMANDS = [
   fc.nat(DROPPED.length - 1).map((position) =>
     command(`drop file ${position}`, (_, tab) => {
       tab.tag = `dropped ${position}`
-      return tab.page.openFile(new File([DROPPED[position] ?? ''], 'mine.yaml'))
+      return tab.drop(new File([DROPPED[position] ?? ''], 'mine.yaml'))
     }),
   ),
   fc.constant(
