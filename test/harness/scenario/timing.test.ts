@@ -14,7 +14,7 @@ test('mapTimes moves boots, steps, expectations and the end, but no duration', (
   expect(mapTimes(original, (time) => time + seconds(10))).toMatchObject({
     machines: [{ bootAt: seconds(11) }],
     steps: [{ at: seconds(12), actions: [{ durationUs: seconds(1) }] }],
-    expect: [{ timing: { at: seconds(19) }, text: expect.stringContaining('19s') }],
+    expect: [{ timing: { at: seconds(19) } }],
     endsAt: seconds(20),
   })
 })

@@ -4,7 +4,7 @@ import { formatDuration } from '../../../base/text/duration.ts'
 import { isAudit } from '../../../world/actions/action-properties.ts'
 import { withoutTrigger } from '../../../world/actions/triggers.ts'
 import { matchesValue } from '../../../world/pattern.ts'
-import type { FailureFacts } from '../../engine/failure.ts'
+import { type FailureFacts, formatAllowFailure } from '../../engine/failure.ts'
 import type { Simulation } from '../../engine/simulation.ts'
 import { isRecoveryAssertion } from '../known-bugs/explain.ts'
 import { RECOVERY_AUDIT } from '../recovery.ts'
@@ -55,7 +55,7 @@ export function checkWorkloads(input: EvidenceInput): readonly FailureFacts[] {
       : {
           message: `The workload at ${time} ${isFinished ? 'tested nothing' : 'had not finished when the run ended'}: ${received}.`,
           expected: 'the workload to complete requests and finish',
-          hint: `${remedy}, or add \`allow-failure: true\` to the step.`,
+          hint: `${remedy}, or add ${formatAllowFailure(simulation, step)} to the step.`,
         }
     return {
       kind: 'step',
