@@ -13,6 +13,7 @@ import { readLines } from '../src/harness/files/read-file.ts'
 import { runScenario } from '../src/harness/run/run.ts'
 import { parseSavedRun } from '../src/harness/run/saved-run.ts'
 import { parseScenario } from '../src/harness/scenario/parse.ts'
+import { serializeTrace } from '../src/harness/view/trace.ts'
 import type { FieldType } from '../src/world/trace/event-schema.ts'
 import { migrateFrom } from '../src/world/trace/migrations.ts'
 import { serializeRecord } from '../src/world/trace/ndjson.ts'
@@ -220,4 +221,27 @@ test('the migration from schema 4 concludes a command from its exit code and its
   expect(migrateFrom(4)(exit)).toEqual([
     { ...exit, conclusion: { kind: 'succeeded', pairs: [['a', 'b']] } },
   ])
+})
+
+describe.each([
+  ['1.5.0', 'passed'],
+  ['1.6.0', 'failed'],
+])('whether `heal: true` ends a `forever` that %s has stored', (release, verdict) => {
+  const text = `cluster: 1
+steps: [{ at: 3s, crash: m1, duration: forever }, { at: 4s, heal: true }]
+expect: [{ at: 10s, healthy: true }]
+duration: 10s
+`
+  const run = (yaml: string) =>
+    runScenario(parseScenario(yaml, { file: 'a.yaml', read: () => undefined }))
+
+  test('in a saved failure', () => {
+    expect(run(`${text}saved: { release: ${release} }`).verdict.kind).toBe(verdict)
+  })
+
+  test('in a trace', () => {
+    const { replay } = parseSavedRun(serializeTrace(run(text), { version: release }), 'a.ndjson')
+
+    expect(run(replay.yaml).verdict.kind).toBe(verdict)
+  })
 })

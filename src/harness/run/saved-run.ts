@@ -13,6 +13,7 @@ import { readTrace } from '../../world/trace/ndjson-reader.ts'
 import { TraceStore } from '../../world/trace/trace-store.ts'
 import type { ExpectationResult } from '../engine/expectation-result.ts'
 import { parseReport } from '../report/parse-report.ts'
+import { migrateScenarioText } from '../scenario/saved.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { picturePartSchema } from '../scenario/schema.ts'
 import type { SerializedScenario } from '../scenario/serialize/serialize.ts'
@@ -153,7 +154,10 @@ export function parseSavedRun(content: string | Iterable<string>, file: string):
     totals: countChecks({ expectations: [], checks }),
     warnings: [],
     reproCommand: `${formatReproCommand(scenario, header.seed, builtInBugs)}${needsModule ? ' --module YOUR_MODULE' : ''}`,
-    replay: { yaml: replay.yaml, files: new Map(Object.entries(replay.files)) },
+    replay: {
+      yaml: migrateScenarioText(replay.yaml, header.version),
+      files: new Map(Object.entries(replay.files)),
+    },
     applicationLog: (footer.applicationLog ?? []).flatMap(
       (row) => logRowSchema.safeParse(row).data ?? [],
     ),

@@ -1,5 +1,9 @@
 import { UNNAMED_RELEASE } from '../../base/release.ts'
+import { createSourceText } from '../../base/text/source.ts'
+import { parseYaml, toPlainValue } from '../../base/text/yaml.ts'
+import { setYaml } from '../../base/text/yaml-edit.ts'
 import type { Scenario } from './scenario.ts'
+import { FOREVER, UNTIL_HEALED } from './schema-primitives.ts'
 
 /** Begins the title of a recording of `serve`. */
 export const RECORDING_TITLE = 'Recorded session: '
@@ -11,4 +15,18 @@ export function readSaved({
 }: Pick<Scenario, 'saved'> & { readonly title?: unknown }) {
   const isRecording = typeof title === 'string' && title.startsWith(RECORDING_TITLE)
   return saved ?? (isRecording ? ({ release: UNNAMED_RELEASE } as Scenario['saved']) : undefined)
+}
+
+/** In what these releases have stored, `duration: forever` means `until-healed`. */
+export const healsForever = (release: string): boolean => /^(0|1\.[0-5])\b/.test(release)
+
+/** Returns the scenario that a release has stored in a trace, as the current one would write it. */
+export function migrateScenarioText(yaml: string, release: string): string {
+  if (!healsForever(release) || !yaml.includes(FOREVER)) return yaml
+  const { steps } = Object(toPlainValue(parseYaml(createSourceText('', yaml)).document))
+  return (Array.isArray(steps) ? steps : []).reduce<string>(
+    (text, step, index) =>
+      step?.duration === FOREVER ? setYaml(text, ['steps', index, 'duration'], UNTIL_HEALED) : text,
+    yaml,
+  )
 }

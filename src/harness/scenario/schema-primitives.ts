@@ -43,7 +43,7 @@ export const FOREVER = 'forever'
 /** Like `FOREVER`, except that `heal: true` and `stop-faults` end the fault. */
 export const UNTIL_HEALED = 'until-healed'
 
-/** Prepares a generated step for its run, in which `stop-faults` must be able to end it. */
+/** Returns a step whose fault `stop-faults` can end, as it must for a generated one. */
 export const toHealable = <S extends { readonly duration?: unknown }>(step: S): S =>
   step.duration === FOREVER ? { ...step, duration: UNTIL_HEALED } : step
 
