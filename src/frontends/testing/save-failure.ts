@@ -1,6 +1,6 @@
 // Writes the files of a failed test: its replay, its trace and its scenario.
 
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import type { Simulation } from '../../harness/engine/simulation.ts'
 import { listAllowedViolations } from '../../harness/engine/simulation-options.ts'
@@ -48,12 +48,14 @@ export interface FailedRun {
 export function saveReplay(baseName: string, replay: Replay, test: TestIdentity) {
   const stored = { release: packageVersion(), ...withoutUserData(replay) }
   const file = writeOutput(`${baseName}.json`, `${JSON.stringify(stored, null, 2)}\n`)
-  const format = (path: string) => toUserShell(`ETCDSIM_REPLAY=${path} ${test.command}`)
   return {
-    rerun: inWorkingDirectory(format(file), process.env),
-    command: format(`${THIS_FOLDER}/${basename(file)}`),
+    rerun: inWorkingDirectory(formatReplayCommand(file, test), process.env),
+    command: formatReplayCommand(`${THIS_FOLDER}/${basename(file)}`, test),
   }
 }
+
+export const formatReplayCommand = (path: string, test: TestIdentity): string =>
+  toUserShell(`ETCDSIM_REPLAY=${path} ${test.command}`)
 
 export function formatPlaygroundLine(trace: string): string {
   const command = `${formatEtcdsimCommand()} playground ${quotePath(trace)}`
@@ -105,7 +107,19 @@ function toScenario(
 export function writeScenario(failed: FailedRun, options: SaveOptions): void {
   const { yaml, files } = serializeScenario(toScenario(failed, options))
   for (const [name, bytes] of files) writeOutput(name, Buffer.from(bytes, 'latin1'))
-  writeOutput(`${options.baseName}.yaml`, yaml)
+  const { baseName } = options
+  // The user's own name stands for the latest failure.
+  const name = failed.name === undefined ? chooseName(baseName, '.yaml', yaml) : baseName
+  writeOutput(`${name}.yaml`, yaml)
+}
+
+/** Adds a number to the name of a scenario file if it exists with another text, such as the user's notes. */
+export function chooseName(name: string, suffix: string, text: string): string {
+  for (let count = 1; ; count += 1) {
+    const numbered = count === 1 ? name : `${name}-${count}`
+    const path = `${OUTPUT_DIR}/${numbered}${suffix}`
+    if (!existsSync(path) || readFileSync(path, 'utf8') === text) return numbered
+  }
 }
 
 /** Adds the report's rows about the writes that were committed although their client saw no success. */

@@ -1,10 +1,10 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
 import { loadExtensions } from '../../../src/frontends/cli/run/extensions.ts'
 import type { FuzzSearchOptions } from '../../../src/frontends/testing/fuzz.ts'
-import { fuzz } from '../../../src/frontends/testing/testing.ts'
+import { fuzz, simulate } from '../../../src/frontends/testing/testing.ts'
 import { CORRECT_HOOKS, type Invariant, scenario } from '../../../src/index.ts'
 import { documentFromScenario } from '../../../src/search/document.ts'
 import { shrinkScenario } from '../../../src/search/shrink/scenario.ts'
@@ -414,4 +414,29 @@ describe('the command', () => {
       out: named,
     })
   })
+})
+
+test.each([
+  [
+    'a search',
+    () =>
+      fuzz({
+        ...BOOTSTRAPS,
+        runs: 1,
+        shrinkTime: '0s',
+        properties: [forbid('raft.became-leader')],
+      }),
+  ],
+  ['a body', () => simulate(1, { seed: 1 }, () => Promise.reject(new Error('The body fails.')))],
+])('the saved failure of %s keeps its notes when the test fails again', async (_, fail) => {
+  const saveScenario = async () =>
+    String(findReplayFile(await fail().then(String, String))).replace(/json$/, 'yaml')
+  const file = await saveScenario()
+  const saved = readFileSync(file, 'utf8')
+  appendFileSync(file, '# My notes\n')
+
+  await saveScenario()
+
+  expect(readFileSync(file, 'utf8')).toBe(`${saved}# My notes\n`)
+  expect(readFileSync(file.replace(/(.shrunk)?\.yaml$/, '-2$&'), 'utf8')).toBe(saved)
 })
