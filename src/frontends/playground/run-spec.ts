@@ -31,6 +31,8 @@ export interface RunFiles {
   readonly file?: string
   /** The path of that file in its project; see `FileReader`. */
   readonly projectPath?: string
+  /** The targets of the symbolic links among its bases. */
+  readonly links?: Readonly<Record<string, string>>
   /** The text of a trace file. */
   readonly trace?: string
   /** Set if `trace` is gzipped, and in base64. */

@@ -88,5 +88,13 @@ export function toParseOptions(spec: RunSpec, library: ScenarioLibrary) {
   const isPublic = (text: string) =>
     Object.keys(spec.edits).length === 0 || Object.values(library.files).includes(text)
   const readBytes = (path: string) => encodeDocument(read(path))
-  return { file, read, readBytes, projectPath: spec.projectPath, isPublic } satisfies ParseOptions
+  const follow = (path: string) => spec.links?.[path] ?? path
+  return {
+    file,
+    read,
+    readBytes,
+    follow,
+    projectPath: spec.projectPath,
+    isPublic,
+  } satisfies ParseOptions
 }

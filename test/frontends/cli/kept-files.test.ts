@@ -10,8 +10,12 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { readPageScenario } from '../../../src/frontends/cli/playground-page.ts'
+import { loadScenario } from '../../../src/harness/files/load-scenario.ts'
+import { runScenario } from '../../../src/index.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { IS_WINDOWS } from '../../support/platform.ts'
+import { playValid } from '../playground/library.ts'
 import { etcdsim, getTempFolder, IDLE_MACHINE, writeTempFile } from './run-cli.ts'
 
 const folder = getTempFolder()
@@ -59,9 +63,35 @@ test.skipIf(IS_WINDOWS)(
 
     const { code, out } = await etcdsim('validate', file)
 
-    expect([code, out]).toEqual([2, expect.stringContaining('more than 30 bases')])
+    expect([code, out]).toEqual([2, expect.stringContaining('the files extend each other')])
   },
 )
+
+test('refuses a chain of 31 bases', async () => {
+  for (let index = 1; index <= 31; index += 1)
+    writeTempFile(`chain-${index}.yaml`, `extends: chain-${index + 1}.yaml\n`)
+
+  const { code, out } = await etcdsim('validate', join(folder, 'chain-1.yaml'))
+
+  expect([code, out]).toEqual([2, expect.stringContaining('more than 30 bases')])
+})
+
+test.skipIf(IS_WINDOWS)('the paths in a linked base are relative to the base', () => {
+  mkdirSync(join(folder, 'infra'))
+  writeTempFile('node.yaml', '#cloud-config\nhostname: beside-the-link\n')
+  writeTempFile('infra/node.yaml', '#cloud-config\nhostname: beside-the-base\n')
+  writeTempFile('infra/root.yaml', 'duration: 1s\n')
+  writeTempFile('infra/base.yaml', 'extends: root.yaml\ncluster: { size: 1, user-data: node.yaml }')
+  symlinkSync('infra/base.yaml', join(folder, 'link.yaml'))
+  const file = writeTempFile('linked.yaml', 'extends: link.yaml\n')
+
+  const { name: scenarioName, title: _, ...files } = readPageScenario(file).custom
+
+  expect(JSON.stringify(loadScenario(file).machines)).toContain('beside-the-base')
+  expect(playValid({ scenarioName, ...files }).fingerprint).toBe(
+    runScenario(loadScenario(file)).fingerprint,
+  )
+})
 
 longTest('validate accepts a steps file that is larger than a scenario may be', async () => {
   const steps = writeTempFile('steps.ndjson', `{"at":"1s","crash":"m1"}${' '.repeat(5 << 20)}\n`)

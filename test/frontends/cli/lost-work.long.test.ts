@@ -15,6 +15,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { describe, expect, test, vi } from 'vitest'
 import { Simulation } from '../../../src/index.ts'
+import { createBundledPackage } from '../../support/bundled-package.ts'
 import { IS_WINDOWS } from '../../support/platform.ts'
 import { IDLE_MACHINE, runCli } from './run-cli.ts'
 
@@ -337,3 +338,26 @@ describe('a job that stops early', () => {
     expect((await run('run --failed @/run.json')).err).toContain('run.json" is incomplete')
   })
 })
+
+test.skipIf(IS_WINDOWS)(
+  'a full disk leaves a whole report, which says that it has no results',
+  async () => {
+    const { at, read } = createProject({ 'a.yaml': IDLE_MACHINE })
+    const command = join((await createBundledPackage()).dist, 'etcdsim.js')
+
+    const { status, stderr } = spawnSync(
+      'sh',
+      [
+        '-c',
+        'ulimit -f 1; "$0" "$1" run a.yaml --seeds 1..9 --jobs 1 --reporter json=report.json',
+        process.execPath,
+        command,
+      ],
+      { cwd: at(''), encoding: 'utf8' },
+    )
+
+    expect([status, stderr]).toEqual([2, expect.stringContaining('Free some space')])
+    expect(readdirSync(at('')).sort()).toEqual(['a.yaml', 'report.json'])
+    expect(JSON.parse(read('report.json')).runs).toEqual([])
+  },
+)
