@@ -105,6 +105,25 @@ longTest.each([
   expect(run.expectations[0]?.holds).toBe(holds)
 })
 
+longTest.each([
+  ['workload: { for: 6s, mix: { kv: 1 } }', false],
+  ['etcdctl: put a b, repeat: 12, every: 500ms', false],
+  ['etcdctl: "put a b --user root:pw", repeat: 12, every: 500ms', true],
+])('once auth is enabled, `%s` has no outage: %s', (load, holds) => {
+  const text = `cluster: 1
+steps:
+  - { at: 3s, etcdctl: "user add root:pw" }
+  - { at: 3.5s, etcdctl: user grant-role root root }
+  - { at: 4s, ${load}, as: load, allow-failure: true }
+  - { at: 9s, etcdctl: auth enable }
+expect: [{ ${bound('2s', '20s')} }]
+duration: 20s`
+
+  const run = runScenario(parseScenario(text, { file: 'a.yaml', read: () => undefined }))
+
+  expect(run.expectations[0]?.holds).toBe(holds)
+})
+
 longTest('does not pass while the step goes on, or without an acknowledged write', () => {
   const off = '{ at: 2.9s, crash: m1, duration: 13s }'
 
