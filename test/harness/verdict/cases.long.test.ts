@@ -65,6 +65,17 @@ describe('a fault that delays a boot past a timed step', () => {
     expect(firstAt).toMatch(/m/)
   })
 
+  test('a property may use an alias that a postponed step defines', () => {
+    const text = read('search-pass-postponed-reboots-twin')
+      .replace('steps:\n', 'steps:\n  - { at: 7s, select: { role: leader, as: old } }\n')
+      .concat('properties: [{ eventually: { store: { /a: null }, on: old } }]\n')
+
+    const result = createSubject(text).run(0, [{ at: '0s', discovery: 'refusing', duration: '9s' }])
+
+    expect(result.run.verdict.kind).toBe('passed')
+    expect(result.gaps?.omissions).toEqual([{ kind: 'postponed', runs: 1 }])
+  })
+
   describe.each(['join: m4', 'replace-member: m1'])('before %s', (step) => {
     const subject = createSubject(`
 cluster: { size: 3, spares: 1, bootstrap: discovery }
