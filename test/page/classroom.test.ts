@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Browser, Page } from '../../scripts/tools/playwright.ts'
-import { COURSE } from '../../src/harness/scenario/lessons.ts'
+import { LESSONS } from '../../src/harness/scenario/lessons.ts'
 import {
   FOCUSED,
   goToEnd,
@@ -88,10 +88,12 @@ const PLAY = `(async () => {
   }
 })()`
 
-test.each([...COURSE, 'long texts'])('%s can be read and played at every size', async (name) => {
+const BUILT_IN = LESSONS.flatMap(({ scenarios }) => scenarios)
+
+test.each([...BUILT_IN, 'long texts'])('%s can be read and played at every size', async (name) => {
   const { page, errors } = await openPage(
     browser,
-    COURSE.includes(name) ? `#s=${name}` : longLesson,
+    BUILT_IN.includes(name) ? `#s=${name}` : longLesson,
   )
   for (const size of SIZES) {
     await page.setViewportSize(size)
