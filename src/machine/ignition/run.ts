@@ -18,7 +18,7 @@ import type { ConfigFilesWritten, ProvisioningEvent, SkippedKey } from '../cloud
 import { looksLikeIgnition } from '../cloudinit/user-data.ts'
 import type { UserDataSource } from '../cloudinit/user-data-source.ts'
 import { updateHostState } from '../image/host-state.ts'
-import { imageOf } from '../image/image.ts'
+import { imageOf, listSpellings } from '../image/image.ts'
 import { findVolatileParent } from '../image/paths.ts'
 import type { AgentStep, Supervisor } from '../systemd/state.ts'
 import { enableUnit } from '../systemd/unit.ts'
@@ -107,7 +107,14 @@ export function runIgnition(
   const directories = [...made, ...listHomes(config), ...listMountPoints(config)].filter(
     (path) => !findVolatileParent(path),
   )
-  updateHostState(system.disk, (state) => ({ ...state, directories }))
+  const links = listNodes(config, 'links')
+    .filter(({ path }) => directories.includes(path))
+    .flatMap(({ path }) => listSpellings(image, path))
+  updateHostState(system.disk, (state) => ({
+    ...state,
+    directories,
+    ...(links.length > 0 && { links }),
+  }))
   return writeFiles([...standInFiles(config, files), ...written], systemd)
 }
 

@@ -20,6 +20,8 @@ export interface Container {
 export interface HostState {
   readonly containers: readonly Container[]
   readonly directories: readonly string[]
+  /** Those of `directories` that are links of Ignition, by all their paths. They may lead to files. */
+  readonly links?: readonly string[]
 }
 
 const FILE = 'host'

@@ -60,7 +60,7 @@ export function startProgram(
     const options = {
       args: etcd.args,
       env,
-      ...listFiles(etcd, { unit, files }, readHostState(system.disk).directories),
+      ...listFiles(etcd, { unit, files }, readHostState(system.disk).links ?? []),
       hasAllFiles,
       release: etcd.imageTag,
       localAddresses: usesDocker(unit, files) ? [DOCKER_BRIDGE] : [],

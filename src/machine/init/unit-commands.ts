@@ -19,7 +19,9 @@ export function isContainerUpkeep(command: Command): boolean {
   return call === undefined
     ? command.program === 'rkt' &&
         /^(image )?(-\S+ )*(fetch|stop|rm|gc)( |$)/.test(command.args.join(' '))
-    : /^(image )?(pull|stop|kill|rm)( |$)/.test([call.verb, ...call.args].join(' '))
+    : /^((-\S+ )*(image )?pull|(image )?(stop|kill|rm))( |$)/.test(
+        [call.verb, ...call.args].join(' '),
+      )
 }
 export const SYSTEM_PROGRAM = /^((\/usr)?\/s?bin\/)?[^/]+$/
 

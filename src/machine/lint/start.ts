@@ -1,6 +1,6 @@
 // Reports what keeps a unit from starting or from getting its variables, in any format of user-data.
 
-import { HIDDEN, notUserData, showName } from '../../base/text/shown.ts'
+import { notUserData, showName } from '../../base/text/shown.ts'
 import { presetUnits } from '../ignition/run.ts'
 import { type Files, imageOf } from '../image/image.ts'
 import { unwrapEtcdContainer } from '../init/container.ts'
@@ -12,6 +12,7 @@ import {
   findEnvironmentFiles,
   isUnreadable,
   listInvalidNames,
+  showInvalidName,
 } from '../systemd/environment-file.ts'
 import {
   enableUnit,
@@ -96,8 +97,8 @@ const lintEnvironmentFiles = (unit: UnitDefinition, files: Files): readonly File
         : listInvalidNames(content).flatMap((name) =>
             locate(
               [[path, content]],
-              name.replace(HIDDEN, ''),
-              lintWarning('IGNORED_ASSIGNMENT', { name }),
+              name,
+              lintWarning('IGNORED_ASSIGNMENT', { name: showInvalidName(name) }),
             ),
           ),
     )

@@ -624,6 +624,68 @@ test('the journal names an assignment that systemd ignores, without its value', 
   expect(journal).toContain("Ignoring invalid environment assignment 'export A=...': /etc/kv.env")
 })
 
+test('the last line of an unquoted key is not taken for a name', () => {
+  const machine = withEnvironment('KEY=a\nb+hunter/c==\n', `EnvironmentFile=/etc/kv.env\n${ETCD}`)
+  const issues = lintDocument('a.bu', toUserData(machine), { read: () => undefined })
+
+  expect(boot(machine).journal).toContain("invalid environment assignment '...=...'")
+  expect(issues).toMatchObject([{ message: expect.not.stringContaining('hunter') }])
+})
+
+test.each([
+  'http:/bob:hunter@b:2',
+  'http://a:1,http//bob:hunter@b:2',
+  'http://a:1,http:/hunter@b:2,http://c:3',
+  '//bob:hunter@b:2',
+  'hunter@b:2',
+  'ftp://bob:hunter,hunter@b:2',
+])('the error about %s has no password', (urls) => {
+  const { journal } = boot({ kv: `${ETCD} --advertise-client-urls=${urls}` })
+
+  expect(journal).toContain('REDACTED@b:2')
+  expect(journal).not.toContain('hunter')
+})
+
+test('a name with an @ has no user part', () => {
+  const peer = 'http://10.10.10.1:2380'
+  const kv = `${ETCD} --name=kv@a --initial-advertise-peer-urls=${peer} --initial-cluster=kv@a=${peer}`
+
+  expect(boot({ kv }).isHealthy).toBe(true)
+})
+
+test('the directory that Docker creates for a missing file is no certificate', () => {
+  const volumes = '-v /srv/a.crt:/tls/a.crt -v /srv/a.key:/tls/a.key'
+  const { journal } = boot({ kv: docker(volumes, `etcd ${TLS('/tls')}`), files: CERTIFICATES })
+
+  expect(journal).toContain('open /srv/a.crt: no such file or directory')
+})
+
+test.each<Machine>([
+  { files: [{ path: '/srv/tls/a.crt', contents: { source: 'https://example.com/a' } }] },
+  { links: [{ path: '/srv/tls/a.crt', target: '/etc/a' }] },
+])('a certificate below a link of the image is one item, as it is written (%#)', (storage) => {
+  const files = [file('/srv/tls/a.key'), ...(storage.files ?? [])]
+  const machine: Machine = { ...storage, ...mounted(files, '/var/srv/tls'), variant: 'fcos' }
+
+  expect(boot(machine)).toMatchObject({ isHealthy: true, items: ['/srv/tls/a.crt'] })
+})
+
+test('a pull is harmless after any option of Docker', () => {
+  const kv = `ExecStartPre=/usr/bin/docker --host=unix:///run/docker.sock pull ${IMAGE}\n${docker('')}`
+
+  expect(boot({ kv }).items).toEqual([])
+})
+
+test.each([
+  ['/bin/sh -c "test -n $$HOME"', '/bin/sh -c test -n $HOME'],
+  ['/usr/bin/date +%%s', '/usr/bin/date +%s'],
+  [String.raw`/usr/bin/printf "a\\n"`, String.raw`/usr/bin/printf a\n`],
+])('%s is accepted by its item of release 1.5', (command, item) => {
+  const kv = `ExecStartPre=${command}\n${ETCD}`
+
+  expect(boot({ kv, accepted: [`ExecStartPre=${item}`] }).items).toEqual([])
+})
+
 test("Fedora CoreOS has Afterburn's own variables", () => {
   const name = `--name=\${AFTERBURN_AWS_PUBLIC_HOSTNAME}.\${AFTERBURN_AWS_INSTANCE_ID}`
   const kv = `EnvironmentFile=/run/metadata/afterburn\n${ETCD} ${name}\n[Unit]\nRequires=afterburn.service\nAfter=afterburn.service`
