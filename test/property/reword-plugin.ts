@@ -45,6 +45,8 @@ function isPattern(node: Node, field: string): boolean {
 
 /** The outermost string literals and templates under `node` that are prose, in source order. */
 function findProse(code: string, node: Node, isInProse: boolean): readonly Node[] {
+  if (node.type === 'TaggedTemplateExpression' && isNode(node.quasi))
+    return findProse(code, node.quasi, isInProse).map((one) => (one === node.quasi ? node : one))
   if (node.type === 'TemplateLiteral' || typeof node.value === 'string') {
     const text = code.slice(node.start + 1, node.end - 1)
     if (SENTENCE.test(text) || (isInProse && /\w | \w/.test(text))) return [node]
