@@ -53,7 +53,7 @@ const PROBLEMS = `(() => {
   const cut = all('.controls > button, .title span, .chip span, .caption-bar > div:first-child :is(p, button, span), .world > :is(h2, p)').filter((one) => {
     const scrolls = getComputedStyle(one).overflowY === 'auto'
     if (one.scrollWidth > one.clientWidth + 1 || (!scrolls && one.scrollHeight > one.clientHeight + 3)) return true
-    const area = one.closest('.caption-bar > div, .worlds, .chips')
+    const area = one.closest('.caption-bar > div, .worlds, .chips, .title')
     return ['start', 'end'].some((edge) => {
       const { scrollLeft, scrollTop } = area ?? {}
       if (area !== null && getComputedStyle(area).overflowY === 'auto') {
