@@ -416,7 +416,7 @@ describe('the command', () => {
   })
 })
 
-test.each([
+longTest.each([
   [
     'a search',
     () =>
