@@ -200,15 +200,16 @@ export function createFailure(
   for (const [key, value] of observations.flatMap(({ values = {} }) => Object.entries(values))) {
     observed[key] = key === 'store' ? Object.assign({}, observed.store, value) : value
   }
-  const received = observations.map(
-    ({ actual, values, received }) =>
-      received ?? (values === undefined ? actual : formatFields(values, 'all')),
-  )
+  const received = observations.map(({ actual, values, received, detail }, index) => {
+    const value = received ?? (values === undefined ? actual : formatFields(values, 'all'))
+    // The first observation is the message.
+    return detail === undefined || index === 0 ? value : `${value} (${detail})`
+  })
   return {
     expectation,
     holds: false,
     at,
-    actual: observations[0]?.actual ?? 'it had held so far',
+    actual: observations[0]?.actual ?? 'the expectation had held so far',
     expected: formatFields(expectedFields, 'all'),
     expectedFields,
     received: [...new Set(received)].join(', '),

@@ -11,11 +11,11 @@ function run(input: Partial<ScenarioInput>): Simulation {
   return simulation
 }
 
-/** Returns what each expectation received: an empty string if it holds. */
+/** Returns what happened instead of each expectation: an empty string if it holds. */
 const check = (input: Partial<ScenarioInput>): readonly string[] =>
   run(input)
     .expectations()
-    .map(({ received }) => received)
+    .map(({ actual }) => actual)
 
 type Steps = NonNullable<ScenarioInput['steps']>
 
@@ -39,7 +39,7 @@ describe.each(ETCD_VERSIONS)('healthy on etcd %s', (version) => {
       '',
       '',
       '',
-      expect.stringMatching(/^healthy: false \(etcd is down or paused on m\d\)$/),
+      expect.stringMatching(/^etcd is down or paused on m\d since 12s$/),
     ])
   })
 
@@ -74,27 +74,27 @@ describe('healthy', () => {
       [
         'a member that was added but not started',
         [{ at: '10s', etcdctl: 'member add m4 --peer-urls=http://10.10.10.4:2380' }],
-        'healthy: false (no etcd runs as the member that is listed at 10.10.10.4)',
+        'no etcd runs as the member that is listed at 10.10.10.4',
       ],
       [
         'a second entry for the address of a member',
         [{ at: '10s', etcdctl: 'member add m4 --peer-urls=http://10.10.10.3:2390' }],
-        'healthy: false (no etcd runs as the member that is listed at 10.10.10.3)',
+        'no etcd runs as the member that is listed at 10.10.10.3',
       ],
       [
         'a lost quorum',
         [{ at: '10s', crash: ['m1', 'm2'] }],
-        'healthy: false (etcd is down or paused on m1 and m2; etcd on m3 follows no leader)',
+        'etcd is down or paused on m1 and m2; etcd on m3 follows no leader',
       ],
     ]),
-  )('judges %s', (_, steps, received) => {
-    expect(check({ steps, expect: [{ at: '25s', healthy: true }] })).toEqual([received])
+  )('judges %s', (_, steps, actual) => {
+    expect(check({ steps, expect: [{ at: '25s', healthy: true }] })).toEqual([actual])
   })
 
   test('does not hold for two clusters', () => {
     const machines = [{ name: 'm4', 'private-ipv4': '10.10.10.4', etcd: { flags: [] } }]
     expect(check({ machines, expect: [{ at: '25s', healthy: true }] })).toEqual([
-      'healthy: false (there are 2 clusters: m1 to m3; m4)',
+      'there are 2 clusters: m1 to m3; m4',
     ])
   })
 
@@ -111,7 +111,7 @@ describe('healthy', () => {
       steps: [{ at: '10s', etcdctl: 'put a b', 'allow-failure': true }],
       expect: [{ at: '25s', healthy: true }],
     })
-    expect(results).toEqual(['healthy: false (an alarm blocks writes on m1 to m3)'])
+    expect(results).toEqual(['an alarm blocks writes on m1 to m3'])
   })
 
   test.each<Steps[number]>(

@@ -289,7 +289,7 @@ describe('a simulation', () => {
       expect(short?.verdict).toEqual({
         kind: 'failed',
         reasons: [
-          'Expected { at: 9s, diagnosis: stale-token }, but it cannot be checked, because the start of the trace was not retained.',
+          'Expected { at: 9s, diagnosis: stale-token }, but the expectation cannot be checked, because the start of the trace was not retained.',
           'The narration needs the start of the trace, which was not retained. Run without `retainEvents`.',
         ],
       })

@@ -129,7 +129,8 @@ export function isKeyStillPresent(assertion: Assertion, { aliases, view }: Evalu
 }
 
 /** Reported as the actual value when `retainEvents` has discarded the start of the trace. */
-export const NOT_RETAINED = 'it cannot be checked, because the start of the trace was not retained'
+export const NOT_RETAINED =
+  'the expectation cannot be checked, because the start of the trace was not retained'
 
 /**
  * Describes the current actual value of whatever an assertion checks.

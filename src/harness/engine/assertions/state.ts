@@ -92,7 +92,7 @@ export function observeState(
   const includesTime = since === undefined || isAboutRoles
   const actual = includesTime ? state : `${state} ${since}`
   if (assertion.kind === 'healthy' && assertion.expected) {
-    return { actual, values: { healthy: false }, received: `healthy: false (${state})` }
+    return { actual, values: { healthy: false }, detail: state }
   }
   if (assertion.kind === 'leader' && leaderOf(view) === null && leadersOf(view).length > 1) {
     const received = `leader: "none" (${formatNames(leadersOf(view))} each lead)`
