@@ -177,11 +177,16 @@ describe.each(FORMATS)('user-data as %s', (format) => {
       const errors = [
         await check(scenario, { runs: 1, seed: 1 }).then(() => undefined, String),
         await simulate(scenario, options, body).then(() => undefined, String),
+        await check(fc.constant(loadScenario('a.yaml')), { runs: 1, seed: 1 }, body).then(
+          () => undefined,
+          String,
+        ),
       ]
 
       expect(errors).toEqual([
         expect.stringContaining('Rerun'),
         expect.stringContaining('The test fails.'),
+        expect.stringContaining('`examples`: { cluster:'),
       ])
       expect(findAll([errors.join(), ...readAll('.etcdsim')])).toEqual([])
     })

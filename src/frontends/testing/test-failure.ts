@@ -21,7 +21,7 @@ import {
   toError,
   VerdictError,
 } from './failure.ts'
-import type { Replay } from './replay.ts'
+import { type Replay, withoutUserData } from './replay.ts'
 import {
   type FailedRun,
   formatPlaygroundLine,
@@ -131,7 +131,7 @@ function formatFailureReport(
     ),
     ...(note === undefined ? [] : [note]),
     replay.isSearch
-      ? `${failed.isExample ? 'Example' : 'Add to `examples`'}: ${formatExample(replay)}`
+      ? `${failed.isExample ? 'Example' : 'Add to `examples`'}: ${formatExample(withoutUserData(replay))}`
       : `Scenario of this run: ${formatLiteral({ seed: replay.seed, ...(steps.length > 0 && { steps }) })}${ownSteps}`,
   ]
   const baseName = toBaseName(
