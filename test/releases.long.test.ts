@@ -10,6 +10,7 @@ import { findReplay } from '../src/frontends/testing/replay.ts'
 import { loadScenario } from '../src/harness/files/load-scenario.ts'
 import { PACKAGE_FOLDER } from '../src/harness/files/package.ts'
 import { readLines } from '../src/harness/files/read-file.ts'
+import { writeSaved } from '../src/harness/files/saved-failure.ts'
 import { runScenario } from '../src/harness/run/run.ts'
 import { parseSavedRun } from '../src/harness/run/saved-run.ts'
 import { parseScenario } from '../src/harness/scenario/parse.ts'
@@ -232,11 +233,16 @@ steps: [{ at: 3s, crash: m1, duration: forever }, { at: 4s, heal: true }]
 expect: [{ at: 10s, healthy: true }]
 duration: 10s
 `
+  const saved = `${text}saved: { release: ${release} }`
   const run = (yaml: string) =>
-    runScenario(parseScenario(yaml, { file: 'a.yaml', read: () => undefined }))
+    runScenario(parseScenario(yaml, { file: 'a.yaml', read: () => saved }))
 
-  test('in a saved failure', () => {
-    expect(run(`${text}saved: { release: ${release} }`).verdict.kind).toBe(verdict)
+  test.each([
+    ['a saved failure', saved],
+    ['one that is saved again', writeSaved(saved, undefined, '3.6')],
+    ['a base', 'extends: saved.yaml'],
+  ])('in %s', (_, yaml) => {
+    expect(run(yaml).verdict.kind).toBe(verdict)
   })
 
   test('in a trace', () => {

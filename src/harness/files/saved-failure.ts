@@ -5,6 +5,7 @@ import { createSourceText } from '../../base/text/source.ts'
 import { findYamlEntry, parseYaml, toPlainValue } from '../../base/text/yaml.ts'
 import { setYaml } from '../../base/text/yaml-edit.ts'
 import type { EtcdVersion } from '../../base/version.ts'
+import { migrateScenarioText } from '../scenario/saved.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { readDocument } from './load-scenario.ts'
 import { packageVersion } from './package.ts'
@@ -38,7 +39,7 @@ export function writeSaved(
   scenario?: string,
 ): string {
   const saved = { ...describeSaved(failure), ...(scenario !== undefined && { scenario }) }
-  const text = setYaml(yaml, ['saved'], formatLiteral(saved))
+  const text = setYaml(migrateScenarioText(yaml), ['saved'], formatLiteral(saved))
   const { document } = parseYaml(createSourceText('', text))
   if (findYamlEntry(document, 'etcd-version') !== undefined) return text
   return setYaml(text, ['etcd-version'], `"${etcdVersion}"`)

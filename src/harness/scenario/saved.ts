@@ -20,10 +20,15 @@ export function readSaved({
 /** In what these releases have stored, `duration: forever` means `until-healed`. */
 export const healsForever = (release: string): boolean => /^(0|1\.[0-5])\b/.test(release)
 
-/** Returns the scenario that a release has stored in a trace, as the current one would write it. */
-export function migrateScenarioText(yaml: string, release: string): string {
-  if (!healsForever(release) || !yaml.includes(FOREVER)) return yaml
-  const { steps } = Object(toPlainValue(parseYaml(createSourceText('', yaml)).document))
+/**
+ * Returns a stored scenario as the current release would write it.
+ * @param release Default: the one that has saved the file, if any.
+ */
+export function migrateScenarioText(yaml: string, release?: string): string {
+  if (!yaml.includes(FOREVER)) return yaml
+  const input = Object(toPlainValue(parseYaml(createSourceText('', yaml)).document))
+  if (!healsForever(String(release ?? readSaved(input)?.release))) return yaml
+  const { steps } = input
   return (Array.isArray(steps) ? steps : []).reduce<string>(
     (text, step, index) =>
       step?.duration === FOREVER ? setYaml(text, ['steps', index, 'duration'], UNTIL_HEALED) : text,
