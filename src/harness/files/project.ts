@@ -25,7 +25,9 @@ export function listPartsBelow(directory: string, path: string): readonly string
 
 /** Returns a path relative to the project of the working directory, or absolute if it is outside. */
 export function toProjectPath(path: string): string {
-  const real = toRealPath(resolve(dirname(path)))
-  const folder = listPartsBelow(findWorkingProject(), real) ?? [real]
+  const [project, written] = [findWorkingProject(), resolve(dirname(path))]
+  // A `..` in the scenario leaves its folder as it was named, also if that is a link.
+  const folder = listPartsBelow(project, written) ??
+    listPartsBelow(project, toRealPath(written)) ?? [written]
   return toPortablePath(join(...folder, relative(dirname(path), path)))
 }

@@ -9,9 +9,10 @@ import {
   symlinkSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { readPageScenario } from '../../../src/frontends/cli/playground-page.ts'
 import { loadScenario } from '../../../src/harness/files/load-scenario.ts'
+import { serializeScenario } from '../../../src/harness/scenario/serialize/serialize.ts'
 import { runScenario } from '../../../src/index.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { IS_WINDOWS } from '../../support/platform.ts'
@@ -111,4 +112,20 @@ longTest('validate refuses more machines than a run can have', async () => {
   const { code, err } = await etcdsim('validate', file)
 
   expect([code, err]).toEqual([2, expect.stringContaining('WORLD_TOO_MANY_MACHINES')])
+})
+
+test.skipIf(IS_WINDOWS)('a reference leads to the user-data above a linked folder', () => {
+  mkdirSync(join(folder, 'real/cases'), { recursive: true })
+  symlinkSync('real/cases', join(folder, 'cases'))
+  writeTempFile('above.yaml', '#cloud-config\nhostname: above\n')
+  const file = writeTempFile(
+    'cases/c.yaml',
+    'cluster: { size: 1, user-data: ../above.yaml }\nduration: 1s',
+  )
+  vi.stubEnv('ETCDSIM_ALLOW_READ', folder)
+  onTestFinished(() => void vi.unstubAllEnvs())
+
+  const saved = writeTempFile('saved.yaml', serializeScenario(loadScenario(file)).yaml)
+
+  expect(JSON.stringify(loadScenario(saved).machines)).toContain('hostname: above')
 })
