@@ -181,12 +181,18 @@ describe.each(FORMATS)('user-data as %s', (format) => {
           () => undefined,
           String,
         ),
+        await check(
+          fc.constant(loadScenario('a.yaml')),
+          { runs: 1, seed: 1, hosts: ['m1'] },
+          body,
+        ).then(() => undefined, String),
       ]
 
       expect(errors).toEqual([
         expect.stringContaining('Rerun'),
         expect.stringContaining('The test fails.'),
         expect.stringContaining('`examples`: { cluster:'),
+        expect.stringContaining('generated this invalid value'),
       ])
       expect(findAll([errors.join(), ...readAll('.etcdsim')])).toEqual([])
     })

@@ -20,6 +20,7 @@ import type { Step } from '../../harness/scenario/schema.ts'
 import { createFaultSpace, type FaultOptions } from '../../search/faults/space.ts'
 import { listFaultPasses } from '../../search/shrink/faults.ts'
 import { drawFaults } from '../../search/strategies/clients.ts'
+import { asWritten } from './replay.ts'
 
 export const MAX_MACHINES = 1000
 /** An arbitrary may offer endless simpler values. */
@@ -127,7 +128,7 @@ export function blameArbitrary(thrown: unknown, value: unknown, searchSeed: numb
   if (value === undefined || !(thrown instanceof SimError)) throw thrown
   const first = thrown.issues.find(({ code }) => /^(SCENARIO|WORLD)_/.test(code))
   if (first === undefined) throw thrown
-  const note = `Your arbitrary generated this invalid value in check with seed ${searchSeed}: ${formatLiteral(value)}.`
+  const note = `Your arbitrary generated this invalid value in check with seed ${searchSeed}: ${formatLiteral(asWritten(value))}.`
   throw new SimError(
     thrown.issues.map((issue) =>
       issue === first ? { ...issue, hint: `${issue.hint} ${note}` } : issue,

@@ -55,17 +55,22 @@ export interface Replay {
   readonly scenarioFile?: string
 }
 
+/** A resolved scenario has its user-data in several places, so it is shown as it would be written. */
+export const asWritten = <T>(value: T): T =>
+  isScenario(value) && hasPrivateUserData(value.userDataOrigins)
+    ? parse(serializeScenario(value).yaml)
+    : value
+
 /** Returns a replay with references in place of the user-data of its faults and its drawn scenario. */
 export function withoutUserData(replay: Replay): Replay {
   const refer = createReferrer()
   const hide = (value: string) => (isInline(value) && refer(value)) || value
   const { faults, drawn } = replay
-  // A resolved scenario has the text in several places, so it is saved as it would be written.
-  const scenario =
-    isScenario(drawn) && hasPrivateUserData(drawn.userDataOrigins)
-      ? parse(serializeScenario(drawn).yaml)
-      : drawn
-  return { ...replay, faults: mapUserData(faults, hide), drawn: mapUserData(scenario, hide) }
+  return {
+    ...replay,
+    faults: mapUserData(faults, hide),
+    drawn: mapUserData(asWritten(drawn), hide),
+  }
 }
 
 /** Returns the faults of a replay with the user-data that the test passes. A search has drawn other faults. */
