@@ -11,12 +11,13 @@ import {
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { readPageScenario } from '../../../src/frontends/cli/playground-page.ts'
+import { lintFile } from '../../../src/frontends/playground/play.ts'
 import { loadScenario } from '../../../src/harness/files/load-scenario.ts'
 import { serializeScenario } from '../../../src/harness/scenario/serialize/serialize.ts'
 import { runScenario } from '../../../src/index.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { IS_WINDOWS } from '../../support/platform.ts'
-import { playValid } from '../playground/library.ts'
+import { LIBRARY, playValid, specOf } from '../playground/library.ts'
 import { etcdsim, getTempFolder, IDLE_MACHINE, writeTempFile } from './run-cli.ts'
 
 const folder = getTempFolder()
@@ -89,6 +90,9 @@ test.skipIf(IS_WINDOWS)('the paths in a linked base are relative to the base', (
   const { name: scenarioName, title: _, ...files } = readPageScenario(file).custom
 
   expect(JSON.stringify(loadScenario(file).machines)).toContain('beside-the-base')
+  expect(lintFile('scenario', specOf(files), LIBRARY).map(({ code }) => code)).not.toContain(
+    'SCENARIO_MISSING_FILE',
+  )
   expect(playValid({ scenarioName, ...files }).fingerprint).toBe(
     runScenario(loadScenario(file)).fingerprint,
   )
