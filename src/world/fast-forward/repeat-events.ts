@@ -102,16 +102,28 @@ class RepeatedEvents implements EventBatch<TraceRecord<DomainEvent>> {
   at(index: number): TraceRecord<DomainEvent> {
     throwIfInterrupted()
     if (this.replay && !this.extrapolations[index % this.period.length]) return this.replay(index)
-    const { at, host, cause, event, date } = this.templateAt(index)
+    const template = this.templateAt(index)
+    const { at, host } = template
     const hostInfo = host === null ? undefined : this.hosts[host]
     const wallClock = hostInfo === undefined ? 0 : wallClockAt(hostInfo.clock, at, this.startUs)
-    const machine = hostInfo?.name ?? null
-    return {
-      seq: this.seq + index + 1,
-      t: at,
-      machine,
-      cause,
-      event: withTimestamp(event, date, wallClock),
-    }
+    return toRecord(template, this.seq + index + 1, hostInfo?.name ?? null, wallClock)
+  }
+}
+
+/** Returns the trace record of a template, which may have been extrapolated. */
+export function toRecord(
+  { at, cause, event, date }: EventTemplate,
+  seq: number,
+  machine: string | null,
+  wallClock: Micros,
+): TraceRecord<DomainEvent> {
+  // V8 may hold an extrapolated integer as a double, which `Math.trunc` undoes. One such cause would
+  // change the shape of all records, and V8 would then migrate each later one at its first use.
+  return {
+    seq,
+    t: at,
+    machine,
+    cause: Math.trunc(cause),
+    event: withTimestamp(event, date, wallClock),
   }
 }
