@@ -20,7 +20,7 @@ import type { Step } from '../../harness/scenario/schema.ts'
 import { createFaultSpace, type FaultOptions } from '../../search/faults/space.ts'
 import { listFaultPasses } from '../../search/shrink/faults.ts'
 import { drawFaults } from '../../search/strategies/clients.ts'
-import { asWritten } from './replay.ts'
+import { asWritten } from './as-written.ts'
 
 export const MAX_MACHINES = 1000
 /** An arbitrary may offer endless simpler values. */
