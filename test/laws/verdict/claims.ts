@@ -110,9 +110,11 @@ export function checkClaims(seed: string): {
     if (by === undefined || at === undefined) continue
     const { assertions, end = END_US } = by
     const ofBoot = isOfBoot(by, run) ? 'an event of the boot' : undefined
-    const atStep = setup.steps.some((step) => timeOf(step) === end || endOf(step) === end)
-      ? 'a step at the end of the window'
-      : undefined
+    // A step can also act later than at its time, as when `join` boots its machine.
+    const isAtEnd =
+      setup.steps.some((step) => timeOf(step) === end || endOf(step) === end) ||
+      run.eventsOf('machine.powered-on').some(({ t }) => t === end)
+    const atStep = isAtEnd ? 'a step at the end of the window' : undefined
     if (holds(at) && !holds(by))
       report(
         'operators',

@@ -118,18 +118,18 @@ export function observe(scenario: Scenario): Observed {
 
 /**
  * etcdsim recognizes a replay by its index. This goes by content instead: a process's nth report of a change
- * is a replay if an earlier process on the same disk has made n such reports.
+ * is a replay if an earlier process of the same member on the same disk has made n such reports.
  */
 function withoutReplays(events: readonly Event[]): readonly Event[] {
   const disks = new Map<unknown, { readonly most: Map<string, number>; own: Map<string, number> }>()
   return events.filter(
-    ({ machine, kind, disk: fate, key, revision, storeIndex, lease, peerId }) => {
+    ({ machine, kind, disk: fate, memberId, key, revision, storeIndex, lease, peerId }) => {
       if (fate === 'wiped' || kind === 'standby.started') disks.delete(machine)
       const disk = disks.get(machine) ?? { most: new Map(), own: new Map() }
       disks.set(machine, disk)
       if (kind === 'etcd.started') disk.own = new Map()
       if (!/^(kv\.|store\.|member\.|lease\.(granted|revoked))/.test(kind)) return true
-      const change = [kind, key, revision, storeIndex, lease, peerId].join()
+      const change = [memberId, kind, key, revision, storeIndex, lease, peerId].join()
       const nth = (disk.own.get(change) ?? 0) + 1
       disk.own.set(change, nth)
       const isNew = nth > (disk.most.get(change) ?? 0)
