@@ -1,0 +1,12 @@
+import { expect, test } from 'vitest'
+import { itemOfConfig } from '../../../src/machine/init/omission.ts'
+
+test.each([
+  ['https://me:toast@a.example:8443/b.ign?key=toast', 'https://a.example:8443/b.ign'],
+  ['http://[::1]:80/b.ign', 'http://[::1]:80/b.ign'],
+  ['arn:aws:s3:::bucket/b.ign', 'arn:aws:s3:::bucket/b.ign'],
+  ['https:/,me:toast@a.example/b.ign', 'a.example/b.ign'],
+  ['https://me:toasta.example/b.ign', 'https://me'],
+])('the item of the config %s is %s', (url, item) => {
+  expect(itemOfConfig(url)).toBe(item)
+})
