@@ -29,6 +29,7 @@ import { propertyRuns } from '../support/long-suite.ts'
 import {
   FORMATS,
   findSecrets,
+  MARK,
   mistype,
   PROXY,
   recipes,
@@ -95,6 +96,9 @@ afterEach(() => {
   process.chdir(home)
   rmSync(folder, { recursive: true })
 })
+
+/** A secret that has lost the space after a program, or the `?` after the path of a URL. */
+const JOINED = new RegExp(String.raw`(/bin/\w+[^\s\w]*|/a[^?]{0,2}X-Amz-Signature=)${MARK}`, 'g')
 
 describe.each(FORMATS)('user-data as %s', (format) => {
   const cases = fc.tuple(recipes(format), fc.boolean()).map(([recipe, isInline]) => {
@@ -233,9 +237,14 @@ describe.each(FORMATS)('user-data as %s', (format) => {
       const isInSetting = [text, inline].some(
         (one) => one.includes('discovery-proxy') && !one.includes(`discovery-proxy ${PROXY}`),
       )
+      const isJoined = [text, inline].some((one) => one.search(JOINED) >= 0)
+      const shown = [...outputs, listIssues(text)].map((one) =>
+        isJoined ? one.replace(JOINED, '') : one,
+      )
 
-      expect(isInSetting ? [] : findAll([...outputs, listIssues(text)])).toEqual([])
+      expect(original).not.toMatch(JOINED)
+      expect(isInSetting ? [] : findAll(shown)).toEqual([])
     })
-    fc.assert(property, { numRuns: propertyRuns(1000) })
+    fc.assert(property, { numRuns: propertyRuns(1000), endOnFailure: true })
   })
 })
