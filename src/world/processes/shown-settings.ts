@@ -28,14 +28,18 @@ function takesValue(arg: string): boolean {
     : KNOWN_FLAGS.includes(name) && FLAGS.get(name)?.type !== 'bool'
 }
 
-const showValue = (isShown: boolean, value: string): string =>
-  isShown || value === '' ? showSetting(value) : REDACTED
+const showValue = (name: string, isShown: boolean, value: string): string =>
+  isShown || value === '' ? showSetting(value, name) : REDACTED
+
+function showFlagValue(flag: string, value: string): string {
+  const name = flagOfArgument(flag)
+  return showValue(name, SHOWN_FLAGS.has(name), value)
+}
 
 /** Returns a word of the command line that is not the value of the word before it. */
 function showWord(word: string): string {
   const [, flag, value = ''] = /^(-[^=]*)=(.*)$/s.exec(word) ?? []
-  if (flag !== undefined)
-    return `${showName(flag)}=${showValue(SHOWN_FLAGS.has(flagOfArgument(flag)), value)}`
+  if (flag !== undefined) return `${showName(flag)}=${showFlagValue(flag, value)}`
   if (word.startsWith('-')) return showName(word)
   return /^(\W*|(\/[\w/]*)?etcd2?|true|false)$/.test(word) ? word : REDACTED
 }
@@ -45,12 +49,12 @@ export function withShownSettings(options: StartOptions): StartOptions {
     const before = options.args[position - 1] ?? ''
     // A flag without its value takes the next flag for it.
     const isValue = takesValue(before) && !arg.startsWith('--')
-    return isValue ? showValue(SHOWN_FLAGS.has(flagOfArgument(before)), arg) : showWord(arg)
+    return isValue ? showFlagValue(before, arg) : showWord(arg)
   })
   const env = new Map(
     [...options.env].map(([name, value]) => [
       showName(name),
-      showValue(SHOWN_VARIABLES.has(name) || OTHER_VARIABLES.test(name), value),
+      showValue(name, SHOWN_VARIABLES.has(name) || OTHER_VARIABLES.test(name), value),
     ]),
   )
   const files = new Map(options.files ?? [])

@@ -58,7 +58,7 @@ function toUserData(machine: Machine): string {
   )
 }
 
-/** Returns whether etcd is healthy at the end, the journal, and the items that are skipped. */
+/** Returns whether etcd is healthy at the end, the journal, the events, and the items that are skipped. */
 function boot(machine: Machine) {
   const { steps = [], accepted } = machine
   const end = steps.length === 0 ? '5s' : '14s'
@@ -77,6 +77,7 @@ function boot(machine: Machine) {
     journal: [...trace]
       .flatMap(({ event }) => (event.kind === 'journal.line' ? event.text : []))
       .join('\n'),
+    events: JSON.stringify([...trace]),
     items: warnings.flatMap(({ kind, subject }) => (kind === 'not-simulated' ? subject : [])),
   }
 }
@@ -644,6 +645,28 @@ test.each([
 
   expect(journal).toContain('REDACTED@b:2')
   expect(journal).not.toContain('hunter')
+})
+
+test.each([
+  ' --discovery-proxy hunter@b',
+  ' --discovery-proxy="http://bob:1 hunter hunter@b"',
+  '\nEnvironment=https_proxy=hunter@b',
+  ' --advertise-client-urls "http://a:1,http://bob:hunter hunter@b:2"',
+  '\nEnvironment="ETCD_KEY_FILE=-----BEGIN EC PRIVATE KEY----- hunterhunter -----END EC PRIVATE KEY-----"',
+])('no event has the secret in %j', (setting) => {
+  const { events } = boot({ kv: ETCD + setting })
+
+  expect(events).toContain('REDACTED')
+  expect(events).not.toContain('hunter')
+})
+
+test('an @ in a comment of the configuration file changes no URL', () => {
+  const urls = ['listen', 'advertise'].map(
+    (kind) => `${kind}-client-urls: http://10.10.10.1:2379 # Ask ops@example.com.\n`,
+  )
+  const files = [file('/etc/kv.yaml', urls.join(''))]
+
+  expect(boot({ kv: `${ETCD} --config-file=/etc/kv.yaml`, files }).isHealthy).toBe(true)
 })
 
 test('a name with an @ has no user part', () => {
