@@ -39,12 +39,10 @@ const BEFORE_HOST = /(?<![^\s/\\"'])[^\s/\\"']*@(?:sha256:)?/g
 
 const PRIVATE_KEY = /(?<=-----BEGIN [A-Z ]*PRIVATE KEY-----)[^-]*/g
 
-export const redactPrivateKeys = (text: string): string =>
-  text.replace(PRIVATE_KEY, (body) => body.replace(/[\w+/=]{8,}/g, REDACTED))
-
 /** Masks private keys, and the passwords that follow the name of a user. */
 export const redactCredentials = (text: string): string =>
-  redactPrivateKeys(text)
+  text
+    .replace(PRIVATE_KEY, (body) => body.replace(/[\w+/=]{8,}/g, REDACTED))
     .replace(USER_INFO, (_, user: string, password?: string) => {
       const name = PLAIN_USER.test(user) ? user : REDACTED
       return password === undefined ? name : `${name}:${REDACTED}`

@@ -44,6 +44,13 @@ function showWord(word: string): string {
   return /^(\W*|(\/[\w/]*)?etcd2?|true|false)$/.test(word) ? word : REDACTED
 }
 
+/** Minified JSON has no white space between its keys and values. */
+const showConfig = (text: string): string =>
+  text
+    .split(/(?<="[:,])(?=[["])/)
+    .map((part) => showSetting(part))
+    .join('')
+
 export function withShownSettings(options: StartOptions): StartOptions {
   const args = options.args.map((arg, position) => {
     const before = options.args[position - 1] ?? ''
@@ -60,6 +67,6 @@ export function withShownSettings(options: StartOptions): StartOptions {
   const files = new Map(options.files ?? [])
   const path = readSetting('config-file', args, env) ?? ''
   const config = files.get(path)
-  if (config !== undefined) files.set(path, showSetting(config))
+  if (config !== undefined) files.set(path, showConfig(config))
   return { ...options, args, env, files }
 }

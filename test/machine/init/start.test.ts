@@ -650,9 +650,10 @@ test.each([
 test.each([
   ' --discovery-proxy hunter@b',
   ' --discovery-proxy="http://bob:1 hunter hunter@b"',
+  ' --advertise-client-urls "http://bob@a.example:hunter hunter@b:2"',
   '\nEnvironment=https_proxy=hunter@b',
   ' --advertise-client-urls "http://a:1,http://bob:hunter hunter@b:2"',
-  '\nEnvironment="ETCD_KEY_FILE=-----BEGIN EC PRIVATE KEY----- hunterhunter -----END EC PRIVATE KEY-----"',
+  '\nEnvironment="ETCD_KEY_FILE=-----BEGIN EC PRIVATE KEY----- Proc-Type: 4 hunter -----END EC PRIVATE KEY-----"',
 ])('no event has the secret in %j', (setting) => {
   const { events } = boot({ kv: ETCD + setting })
 
@@ -660,13 +661,30 @@ test.each([
   expect(events).not.toContain('hunter')
 })
 
-test('an @ in a comment of the configuration file changes no URL', () => {
-  const urls = ['listen', 'advertise'].map(
-    (kind) => `${kind}-client-urls: http://10.10.10.1:2379 # Ask ops@example.com.\n`,
-  )
-  const files = [file('/etc/kv.yaml', urls.join(''))]
+describe('hiding secrets changes no setting of a configuration file', () => {
+  const peer = 'http://10.10.10.1:2380'
+  const settings = Object.entries({
+    name: 'keyvalues@a',
+    'initial-cluster': `keyvalues@a=${peer}`,
+    'initial-advertise-peer-urls': peer,
+  })
+  const toYaml = (comment: string) =>
+    settings.map(([key, value]) => `${key}: ${value} # ${comment}\n`).join('')
 
-  expect(boot({ kv: `${ETCD} --config-file=/etc/kv.yaml`, files }).isHealthy).toBe(true)
+  test.each([
+    ['with an @ in a comment', toYaml('Ask ops@example.com.')],
+    [
+      'with the marks of a key in comments',
+      `# -----BEGIN PRIVATE KEY-----\n${toYaml('-----END PRIVATE KEY-----')}`,
+    ],
+    ['in minified JSON', JSON.stringify(Object.fromEntries(settings))],
+  ])('%s', (_, text) => {
+    const files = [file('/etc/kv.yaml', text)]
+    const { isHealthy, events } = boot({ kv: `${ETCD} --config-file=/etc/kv.yaml`, files })
+
+    expect(isHealthy).toBe(true)
+    expect(events).not.toContain('REDACTED')
+  })
 })
 
 test('a name with an @ has no user part', () => {
