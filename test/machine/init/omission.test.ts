@@ -5,6 +5,12 @@ test.each([
   ['https://me:toast@a.example:8443/b.ign?key=toast', 'https://a.example:8443/b.ign'],
   ['http://[::1]:80/b.ign', 'http://[::1]:80/b.ign'],
   ['arn:aws:s3:::bucket/b.ign', 'arn:aws:s3:::bucket/b.ign'],
+  ['arn:aws:s3:::bucket/a@b.ign', 'arn:aws:s3:::bucket/a@b.ign'],
+  ['https://a.example/etcd@v1/b.ign', 'https://a.example/etcd@v1/b.ign'],
+  ['https://me:toast@a.example:8443/etcd@v1/b.ign', 'https://a.example:8443/etcd@v1/b.ign'],
+  ['https://a.example:8443/etcd@v1/b.ign?a@toast', 'https://a.example:8443/etcd@v1/b.ign'],
+  ['https://me:123#toast@a.example/b.ign', 'https://a.example/b.ign'],
+  ['https://me:toast/toast?@a.example/b.ign?a@toast', 'https://a.example/b.ign'],
   ['https:/,me:toast@a.example/b.ign', 'a.example/b.ign'],
   ['https://me:toasta.example/b.ign', 'https://me'],
 ])('the item of the config %s is %s', (url, item) => {
