@@ -234,13 +234,19 @@ expect: [{ at: 10s, healthy: true }]
 duration: 10s
 `
   const saved = `${text}saved: { release: ${release} }`
+  const files: Record<string, string> = {
+    'saved.yaml': saved,
+    'long.yaml': saved.replace(/^steps: .*/m, 'steps-file: steps.jsonl'),
+    'steps.jsonl': '{"at":"3s","crash":"m1","duration":"forever"}\n{"at":"4s","heal":true}\n',
+  }
   const run = (yaml: string) =>
-    runScenario(parseScenario(yaml, { file: 'a.yaml', read: () => saved }))
+    runScenario(parseScenario(yaml, { file: 'a.yaml', read: (path) => files[path] }))
 
   test.each([
     ['a saved failure', saved],
     ['one that is saved again', writeSaved(saved, undefined, '3.6')],
     ['a base', 'extends: saved.yaml'],
+    ['the steps file of a base', 'extends: long.yaml'],
   ])('in %s', (_, yaml) => {
     expect(run(yaml).verdict.kind).toBe(verdict)
   })

@@ -3,7 +3,8 @@ import { createSourceText } from '../../base/text/source.ts'
 import { parseYaml, toPlainValue } from '../../base/text/yaml.ts'
 import { setYaml } from '../../base/text/yaml-edit.ts'
 import type { Scenario } from './scenario.ts'
-import { FOREVER, UNTIL_HEALED } from './schema-primitives.ts'
+import type { StepShape } from './schema.ts'
+import { FOREVER, toHealable, UNTIL_HEALED } from './schema-primitives.ts'
 
 /** Begins the title of a recording of `serve`. */
 export const RECORDING_TITLE = 'Recorded session: '
@@ -18,7 +19,11 @@ export function readSaved({
 }
 
 /** In what these releases have stored, `duration: forever` means `until-healed`. */
-export const healsForever = (release: string): boolean => /^(0|1\.[0-5])\b/.test(release)
+const healsForever = (release: string): boolean => /^(0|1\.[0-5])\b/.test(release)
+
+/** Returns the steps of a scenario file as the current release would write them. */
+export const migrateSteps = (steps: readonly StepShape[], saved: Scenario['saved']) =>
+  steps.map((step) => (saved && healsForever(saved.release) ? toHealable(step) : step))
 
 /**
  * Returns a stored scenario as the current release would write it.
