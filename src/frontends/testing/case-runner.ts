@@ -131,7 +131,12 @@ export class CaseRunner {
       input,
     }
     const outcome = await runWorld(scenario.value, world, this.bindBody(input), settings).catch(
-      (thrown) => blameArbitrary(thrown, one.drawnFaults?.value ?? drawn, options.seed),
+      (thrown) =>
+        blameArbitrary(
+          thrown,
+          isExample ? undefined : (one.drawnFaults?.value ?? drawn),
+          options.seed,
+        ),
     )
     return outcome.isSkipped ? { ...outcome, failure: undefined } : outcome
   }

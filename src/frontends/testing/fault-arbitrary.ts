@@ -16,11 +16,11 @@ import {
 import { SimError } from '../../base/errors.ts'
 import { Random } from '../../base/random.ts'
 import { formatLiteral } from '../../base/text/format-literal.ts'
+import { isScenario } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { createFaultSpace, type FaultOptions } from '../../search/faults/space.ts'
 import { listFaultPasses } from '../../search/shrink/faults.ts'
 import { drawFaults } from '../../search/strategies/clients.ts'
-import { asWritten } from './as-written.ts'
 
 export const MAX_MACHINES = 1000
 /** An arbitrary may offer endless simpler values. */
@@ -128,7 +128,9 @@ export function blameArbitrary(thrown: unknown, value: unknown, searchSeed: numb
   if (value === undefined || !(thrown instanceof SimError)) throw thrown
   const first = thrown.issues.find(({ code }) => /^(SCENARIO|WORLD)_/.test(code))
   if (first === undefined) throw thrown
-  const note = `Your arbitrary generated this invalid value in check with seed ${searchSeed}: ${formatLiteral(asWritten(value))}.`
+  // A resolved scenario has its user-data in several places.
+  const text = isScenario(value) ? 'a scenario that it has loaded or built' : formatLiteral(value)
+  const note = `Your arbitrary generated this invalid value in check with seed ${searchSeed}: ${text}.`
   throw new SimError(
     thrown.issues.map((issue) =>
       issue === first ? { ...issue, hint: `${issue.hint} ${note}` } : issue,

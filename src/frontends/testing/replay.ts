@@ -1,5 +1,6 @@
 import { executionAsyncResource } from 'node:async_hooks'
 import { dirname, relative, resolve } from 'node:path'
+import { parse } from 'yaml'
 import { SimError, throwIssue } from '../../base/errors.ts'
 import { describeOtherRelease, UNNAMED_RELEASE } from '../../base/release.ts'
 import { shellQuote, shellQuotePath } from '../../base/text/shell-quote.ts'
@@ -12,16 +13,17 @@ import {
 import { packageVersion } from '../../harness/files/package.ts'
 import { toPortablePath, toUserShell } from '../../harness/files/platform.ts'
 import { readText } from '../../harness/files/read-file.ts'
-import type { ScenarioArgument } from '../../harness/scenario/build.ts'
+import { isScenario, type ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
+import { serializeScenario } from '../../harness/scenario/serialize/serialize.ts'
 import {
   createReferrer,
+  hasPrivateUserData,
   isInline,
   listUserData,
   mapUserData,
 } from '../../harness/scenario/user-data-reference.ts'
 import type { Baseline } from '../../harness/verdict/baseline.ts'
-import { asWritten } from './as-written.ts'
 import type { Input } from './inputs.ts'
 import { findJestState, findVitestCaller, listTitles } from './runners.ts'
 import { findSourceLocation } from './stack.ts'
@@ -52,6 +54,12 @@ export interface Replay {
   /** Without a test body, the shrunk scenario, which has its own seed and faults. On disk, the path is relative to the replay file. */
   readonly scenarioFile?: string
 }
+
+/** A resolved scenario has its user-data in several places, so it is shown as it would be written. */
+const asWritten = <T>(value: T): T =>
+  isScenario(value) && hasPrivateUserData(value.userDataOrigins)
+    ? parse(serializeScenario(value).yaml)
+    : value
 
 /** Returns a replay with references in place of the user-data of its faults and its drawn scenario. */
 export function withoutUserData(replay: Replay): Replay {

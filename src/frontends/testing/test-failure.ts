@@ -12,6 +12,7 @@ import { formatFailure } from '../../harness/report/format-failures.ts'
 import { formatFacts } from '../../harness/report/format-report.ts'
 import { createFailureReport, type Report } from '../../harness/report/report.ts'
 import { findNeeds } from '../../harness/run/needs.ts'
+import { isReferenceByPosition, listUserData } from '../../harness/scenario/user-data-reference.ts'
 import {
   type Failure,
   falseSince,
@@ -130,9 +131,11 @@ function formatFailureReport(
       message,
     ),
     ...(note === undefined ? [] : [note]),
-    replay.isSearch
-      ? `${failed.isExample ? 'Example' : 'Add to `examples`'}: ${formatExample(withoutUserData(replay))}`
-      : `Scenario of this run: ${formatLiteral({ seed: replay.seed, ...(steps.length > 0 && { steps }) })}${ownSteps}`,
+    ...(replay.isSearch
+      ? formatExampleLines(withoutUserData(replay), failed.isExample)
+      : [
+          `Scenario of this run: ${formatLiteral({ seed: replay.seed, ...(steps.length > 0 && { steps }) })}${ownSteps}`,
+        ]),
   ]
   const baseName = toBaseName(
     failed.name ?? `${test.name.slice(0, MAX_NAME_LENGTH)}-${run.fingerprint.slice(0, 8)}`,
@@ -158,6 +161,17 @@ function formatFailureReport(
     lines.push(`Could not save the run: ${errorMessage(writeError)}`)
   }
   return lines
+}
+
+function formatExampleLines(replay: Replay, isExample: boolean): readonly string[] {
+  if (isExample) return [`Example: ${formatExample(replay)}`]
+  const lacksText = listUserData([replay.drawn, replay.faults]).some(({ value }) =>
+    isReferenceByPosition(value),
+  )
+  return [
+    `Add to \`examples\`: ${formatExample(replay)}`,
+    ...(lacksText ? ["  Replace each 'ref:#N' by your user-data, which no output holds."] : []),
+  ]
 }
 
 function formatExample({ drawn, input, seed, faults }: Replay): string {

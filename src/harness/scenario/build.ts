@@ -127,7 +127,13 @@ export function toScenario(
  * @throws {SimError} SCENARIO_BAD_ARGUMENT.
  */
 export function rejectMixedScenario(resolved: Scenario): void {
-  const marks = { steps: 'actions', expect: 'timing', properties: 'assertions', machines: 'bootAt' }
+  const marks = {
+    steps: 'actions',
+    expect: 'timing',
+    properties: 'assertions',
+    machines: 'bootAt',
+    network: 'bootTime',
+  }
   const key = Object.keys(resolved).find((name) =>
     name in marks
       ? [Object(resolved)[name] ?? []].flat().some((item) => !(Object(marks)[name] in Object(item)))

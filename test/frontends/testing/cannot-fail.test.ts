@@ -287,6 +287,33 @@ describe('an arbitrary', () => {
     }
   })
 
+  const PROVISIONED = { cluster: { size: 1, 'user-data': '#cloud-config\nhostname: a\n' } }
+
+  test.each([{ steps: [{ at: '1s', crash: 'm1' }] }, { network: { latency: '5ms' } }])(
+    'cannot add %j to a built scenario',
+    (added) =>
+      expect(
+        check(
+          fc.constant({ ...scenario({ ...PROVISIONED, duration: '5s' }), ...added } as never),
+          { seed: 1 },
+          wait,
+        ),
+      ).rejects.toThrow(/cannot be added to a scenario.*Your arbitrary generated/s),
+  )
+
+  test('has an example that says where its user-data belongs', () =>
+    expect(
+      check(fc.constant(PROVISIONED), { seed: 1, from: 'power-on' }, () => expect.unreachable()),
+    ).rejects.toThrow(/`examples`: .*'ref:#1'.*\n +Replace each 'ref:#N' by your user-data/))
+
+  test('is not blamed for an invalid example', async () => {
+    const examples = [{ cluster: { cluster: { size: 1, 'user-data': 'ref:#1' } }, seed: 1 }]
+    const error = await check(fc.constant(ONE), { examples }, wait).catch((thrown) => thrown)
+
+    expect(error.message).toContain('ref:#1')
+    expect(error.message).not.toContain('Your arbitrary')
+  })
+
   test('must generate lists of faults', () =>
     expect(check(1, { faults: fc.constant({ crash: 'm1' } as never) }, wait)).rejects.toThrow(
       'Invalid value of the arbitrary in "faults"',
