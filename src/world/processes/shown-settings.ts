@@ -44,10 +44,10 @@ function showWord(word: string): string {
   return /^(\W*|(\/[\w/]*)?etcd2?|true|false)$/.test(word) ? word : REDACTED
 }
 
-/** Minified JSON has no white space between its keys and values. */
+/** Minified JSON or YAML has no white space between its keys and values. */
 const showConfig = (text: string): string =>
   text
-    .split(/(?<="[:,])(?=[["])/)
+    .split(/(?<=["'][:,])(?=[["'])/)
     .map((part) => showSetting(part))
     .join('')
 

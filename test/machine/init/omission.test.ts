@@ -11,6 +11,8 @@ test.each([
   ['https://a.example:8443/etcd@v1/b.ign?a@toast', 'https://a.example:8443/etcd@v1/b.ign'],
   ['https://me:123#toast@a.example/b.ign', 'https://a.example/b.ign'],
   ['https://me:toast/toast?@a.example/b.ign?a@toast', 'https://a.example/b.ign'],
+  ['https://c.example/https://me:toast@a.example/b', 'https://c.example/https://a.example/b'],
+  ['https:///me:toast@a.example/b.ign', 'https:///a.example/b.ign'],
   ['https:/,me:toast@a.example/b.ign', 'a.example/b.ign'],
   ['https://me:toasta.example/b.ign', 'https://me'],
 ])('the item of the config %s is %s', (url, item) => {

@@ -651,6 +651,7 @@ test.each([
   ' --discovery-proxy hunter@b',
   ' --discovery-proxy="http://bob:1 hunter hunter@b"',
   ' --advertise-client-urls "http://bob@a.example:hunter hunter@b:2"',
+  ' --key-file="-----BEGIN EC PRIVATE KEY----- hunter"',
   '\nEnvironment=https_proxy=hunter@b',
   ' --advertise-client-urls "http://a:1,http://bob:hunter hunter@b:2"',
   '\nEnvironment="ETCD_KEY_FILE=-----BEGIN EC PRIVATE KEY----- Proc-Type: 4 hunter -----END EC PRIVATE KEY-----"',
@@ -668,6 +669,7 @@ describe('hiding secrets changes no setting of a configuration file', () => {
     'initial-cluster': `keyvalues@a=${peer}`,
     'initial-advertise-peer-urls': peer,
   })
+  const json = JSON.stringify(Object.fromEntries(settings))
   const toYaml = (comment: string) =>
     settings.map(([key, value]) => `${key}: ${value} # ${comment}\n`).join('')
 
@@ -677,7 +679,9 @@ describe('hiding secrets changes no setting of a configuration file', () => {
       'with the marks of a key in comments',
       `# -----BEGIN PRIVATE KEY-----\n${toYaml('-----END PRIVATE KEY-----')}`,
     ],
-    ['in minified JSON', JSON.stringify(Object.fromEntries(settings))],
+    ['in minified JSON', json],
+    ['in JSON with escaped slashes', json.replaceAll('/', '\\/')],
+    ['in minified YAML', json.replaceAll('"', "'")],
   ])('%s', (_, text) => {
     const files = [file('/etc/kv.yaml', text)]
     const { isHealthy, events } = boot({ kv: `${ETCD} --config-file=/etc/kv.yaml`, files })
@@ -685,6 +689,15 @@ describe('hiding secrets changes no setting of a configuration file', () => {
     expect(isHealthy).toBe(true)
     expect(events).not.toContain('REDACTED')
   })
+})
+
+test('hiding a key does not repair the configuration file around it', () => {
+  const key = '-----BEGIN PRIVATE KEY-----\nhunter\n-----END PRIVATE KEY-----'
+  const files = [file('/etc/kv.yaml', `client-transport-security:\n  key-file: |\n    ${key}\n`)]
+  const { isHealthy, journal } = boot({ kv: `${ETCD} --config-file=/etc/kv.yaml`, files })
+
+  expect(isHealthy).toBe(false)
+  expect(journal).toContain("line 5: could not find expected ':'")
 })
 
 test('a name with an @ has no user part', () => {
