@@ -128,7 +128,7 @@ export function blameArbitrary(thrown: unknown, value: unknown, searchSeed: numb
   if (value === undefined || !(thrown instanceof SimError)) throw thrown
   const first = thrown.issues.find(({ code }) => /^(SCENARIO|WORLD)_/.test(code))
   if (first === undefined) throw thrown
-  // A resolved scenario has its user-data in several places.
+  // A resolved scenario is not printed, because `formatLiteral` would not hide all copies of its user-data.
   const text = isScenario(value) ? 'a scenario that it has loaded or built' : formatLiteral(value)
   const note = `Your arbitrary generated this invalid value in check with seed ${searchSeed}: ${text}.`
   throw new SimError(

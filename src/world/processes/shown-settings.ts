@@ -44,7 +44,10 @@ function showWord(word: string): string {
   return /^(\W*|(\/[\w/]*)?etcd2?|true|false)$/.test(word) ? word : REDACTED
 }
 
-/** Minified JSON or YAML has no white space between its keys and values. */
+/**
+ * Masks the secrets in a configuration file. Minified JSON or YAML is split between its strings
+ * first, or `"name":"a@b"` would be taken for `user:password@host`.
+ */
 const showConfig = (text: string): string =>
   text
     .split(/(?<=["'][:,])(?=[["'])/)
