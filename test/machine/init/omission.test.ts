@@ -13,6 +13,8 @@ test.each([
   ['https://me:toast/toast?@a.example/b.ign?a@toast', 'https://a.example/b.ign'],
   ['https://c.example/https://me:toast@a.example/b', 'https://c.example/https://a.example/b'],
   ['https:///me:toast@a.example/b.ign', 'https:///a.example/b.ign'],
+  ['https://c.example/https://me:toast/x@a.example/b', 'https://c.example/https://a.example/b'],
+  ['https://a.example/etcd:v1@prod/b.ign', 'https://a.example/etcd:v1@prod/b.ign'],
   ['https:/,me:toast@a.example/b.ign', 'a.example/b.ign'],
   ['https://me:toasta.example/b.ign', 'https://me'],
 ])('the item of the config %s is %s', (url, item) => {
