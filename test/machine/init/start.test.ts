@@ -687,6 +687,7 @@ describe('hiding secrets changes no setting of a configuration file', () => {
     const { isHealthy, events } = boot({ kv: `${ETCD} --config-file=/etc/kv.yaml`, files })
 
     expect(isHealthy).toBe(true)
+    expect(events).toContain(`"peerUrls":["${peer}"]`)
     expect(events).not.toContain('REDACTED')
   })
 })
@@ -698,6 +699,13 @@ test('hiding a key does not repair the configuration file around it', () => {
 
   expect(isHealthy).toBe(false)
   expect(journal).toContain("line 5: could not find expected ':'")
+})
+
+test('a key without its END line hides no later setting of a configuration file', () => {
+  const text = 'client-transport-security:\n  key-file: -----BEGIN PRIVATE KEY----- hunter\n'
+  const files = [file('/etc/kv.yaml', `${text}enable-v2: maybe\n`)]
+
+  expect(boot({ kv: `${ETCD} --config-file=/etc/kv.yaml`, files }).isHealthy).toBe(false)
 })
 
 test('a name with an @ has no user part', () => {
