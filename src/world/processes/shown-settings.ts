@@ -1,8 +1,9 @@
 // etcd repeats its settings in events, logs, errors and requests. So an etcd that user-data starts is
 // not given the values that no simulated etcd reads: those of unknown flags and variables, passwords,
-// and the user parts of URLs.
+// and the user parts of URLs. A configuration file stays as it is: etcd masks the values once it has
+// parsed them.
 
-import { flagOfArgument, readSetting, variableOf } from '../../base/text/flag-variable.ts'
+import { flagOfArgument, variableOf } from '../../base/text/flag-variable.ts'
 import { REDACTED } from '../../base/text/redact.ts'
 import { PASSWORD_FLAGS, showName, showSetting } from '../../base/text/shown.ts'
 import { ALL_FLAGS } from '../../etcd/server/options/flag-table.ts'
@@ -44,16 +45,6 @@ function showWord(word: string): string {
   return /^(\W*|(\/[\w/]*)?etcd2?|true|false)$/.test(word) ? word : REDACTED
 }
 
-/**
- * Masks the secrets in a configuration file. Minified JSON or YAML is split between its strings
- * first, or `"name":"a@b"` would be taken for `user:password@host`.
- */
-const showConfig = (text: string): string =>
-  text
-    .split(/(?<=["'][:,])(?=[["'])/)
-    .map((part) => showSetting(part))
-    .join('')
-
 export function withShownSettings(options: StartOptions): StartOptions {
   const args = options.args.map((arg, position) => {
     const before = options.args[position - 1] ?? ''
@@ -67,9 +58,5 @@ export function withShownSettings(options: StartOptions): StartOptions {
       showValue(name, SHOWN_VARIABLES.has(name) || OTHER_VARIABLES.test(name), value),
     ]),
   )
-  const files = new Map(options.files ?? [])
-  const path = readSetting('config-file', args, env) ?? ''
-  const config = files.get(path)
-  if (config !== undefined) files.set(path, showConfig(config))
-  return { ...options, args, env, files }
+  return { ...options, args, env }
 }

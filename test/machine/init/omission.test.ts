@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { itemOfConfig } from '../../../src/machine/init/omission.ts'
+import { itemOfConfig, shortenItem } from '../../../src/machine/init/omission.ts'
 
 test.each([
   ['https://me:toast@a.example:8443/b.ign?key=toast', 'https://a.example:8443/b.ign'],
@@ -19,4 +19,14 @@ test.each([
   ['https://me:toasta.example/b.ign', 'https://me'],
 ])('the item of the config %s is %s', (url, item) => {
   expect(itemOfConfig(url)).toBe(item)
+})
+
+test('a config whose host may be a part of its password is named by a digest', () => {
+  const [first = '', second] = ['a', 'b'].map((host) =>
+    itemOfConfig(`https://me:p@toast?x@${host}.example/b.ign`),
+  )
+
+  expect(first).toMatch(/^https\.\.\. \([\da-f]{4}\)$/)
+  expect(first).not.toBe(second)
+  expect(shortenItem(first)).toBe(first)
 })

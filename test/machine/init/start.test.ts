@@ -682,6 +682,7 @@ describe('hiding secrets changes no setting of a configuration file', () => {
     ['in minified JSON', json],
     ['in JSON with escaped slashes', json.replaceAll('/', '\\/')],
     ['in minified YAML', json.replaceAll('"', "'")],
+    ['in flow YAML without spaces', `{${settings.map((entry) => entry.join(': ')).join(',')}}`],
   ])('%s', (_, text) => {
     const files = [file('/etc/kv.yaml', text)]
     const { isHealthy, events } = boot({ kv: `${ETCD} --config-file=/etc/kv.yaml`, files })
@@ -690,6 +691,45 @@ describe('hiding secrets changes no setting of a configuration file', () => {
     expect(events).toContain(`"peerUrls":["${peer}"]`)
     expect(events).not.toContain('REDACTED')
   })
+})
+
+test.each([
+  ['the user of a URL', '{"advertise-client-urls":"http://bob:hunter\\u004010.10.10.1:2379"}'],
+  [
+    'a password that YAML takes for an alias',
+    'discovery-config: {client: {auth: {password: *hunter}}}',
+  ],
+  [
+    'a pasted key',
+    'peer-transport-security: {cert-file: /etc/kv.yaml, key-file: -----BEGIN PRIVATE KEY----- a/hunter}',
+  ],
+])('no event has %s from a configuration file', (_, text) => {
+  const files = [file('/etc/kv.yaml', text)]
+  const { events } = boot({ kv: `${ETCD} --config-file=/etc/kv.yaml`, files })
+
+  expect(events).toMatch(/REDACTED|anchor '\.\.\.'/)
+  expect(events).not.toContain('hunter')
+})
+
+test('no event has a password from the configuration file of etcd 0.4', () => {
+  const conf = file('/etc/etcd/etcd.conf', 'discovery = "http://bob:hunter@10.0.0.9/a"')
+  const userData = stringify({
+    write_files: [{ path: conf.path, content: conf.contents.inline }],
+    coreos: { units: [{ name: 'etcd.service', command: 'start' }] },
+  })
+  const cluster = { size: 1, 'user-data': `#cloud-config\n${userData}` }
+  const { trace } = runScenario(scenario({ 'etcd-version': '0.4', cluster, duration: '5s' }))
+
+  expect(JSON.stringify([...trace])).toContain('REDACTED@10.0.0.9')
+  expect(JSON.stringify([...trace])).not.toContain('hunter')
+})
+
+test('a key in place of its path is no file', () => {
+  const flags = '--peer-cert-file=/etc/a --peer-key-file="-----BEGIN PRIVATE KEY----- a/hunter"'
+  const { isHealthy, journal } = boot({ kv: `${ETCD} ${flags}`, files: [file('/etc/a')] })
+
+  expect(isHealthy).toBe(false)
+  expect(journal).toContain('REDACTED: no such file or directory')
 })
 
 test('hiding a key does not repair the configuration file around it', () => {

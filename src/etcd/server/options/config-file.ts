@@ -2,6 +2,7 @@ import { formatGoYamlV2Error } from '../../../base/go/yaml-error.ts'
 import { parseGoYaml } from '../../../base/go/yaml-parse.ts'
 import type { YamlValue } from '../../../base/go/yaml-v1-scalar.ts'
 import { decodeYamlDocument } from '../../../base/go/yaml-value.ts'
+import { showSettings, showUpstream } from '../../../base/text/shown.ts'
 import type { ServerProfile } from '../profile.ts'
 import { decodeFields, formatUnmarshalError, jsonTypeName } from './config-decoding.ts'
 import { type ConfigFields, configFieldsOf } from './config-keys.ts'
@@ -39,6 +40,7 @@ export type ConfigFileResult =
  * Parses a configuration file. The settings have the names of the flags that its keys stand for.
  *
  * @param text - The file's contents, or undefined if it does not exist.
+ * @param isUserData - If true, neither the settings nor the errors have the file's secrets.
  *
  * Source: etcd v3.4.23, embed/config.go, configFromFile; etcdmain/config.go, configFromFile.
  */
@@ -46,8 +48,11 @@ export function parseConfigFile(
   path: string,
   text: string | undefined,
   { version, namesEmbeddedStructs, configFileDefaults }: ServerProfile,
+  isUserData: boolean,
 ): ConfigFileResult {
   const flags = flagsOf(version)
+  const yamlError = (reason: string) =>
+    failed(`error converting YAML to JSON: ${isUserData ? showUpstream(reason) : reason}`)
   if (text === undefined) return failed(`open ${path}: no such file or directory`)
   const document = parseGoYaml(text, 'v3')
   if (document.kind === 'failed') return yamlError(formatGoYamlV2Error(document))
@@ -71,7 +76,8 @@ export function parseConfigFile(
   }
   const decoded = decodeFields(entries, server)
   if (decoded.error !== undefined) return failed(decoded.error)
-  const settings = new Map([...Object.entries(configFileDefaults), ...decoded.settings])
+  const given = isUserData ? showSettings(decoded.settings) : decoded.settings
+  const settings = new Map([...Object.entries(configFileDefaults), ...given])
   const error = parseUrlLists(settings, flags) ?? validateGates(settings, flags)
   if (error !== undefined) return error
   const proxyError = decodeProxySettings(entries, settings, fields.proxy)
@@ -89,9 +95,6 @@ function validateGates(settings: Settings, flags: FlagTable): ConfigFileError | 
 }
 
 const failed = (reason: string): ConfigFileError => ({ kind: 'failed', reason })
-
-const yamlError = (reason: string): ConfigFileError =>
-  failed(`error converting YAML to JSON: ${reason}`)
 
 const entriesOf = (value: YamlValue): ReadonlyMap<string, YamlValue> | undefined =>
   value.kind === 'map' ? value.entries : undefined

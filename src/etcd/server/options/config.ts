@@ -10,6 +10,7 @@ import { goQuote } from '../../../base/go/quote.ts'
 import { memoize } from '../../../base/memoize.ts'
 import { type Micros, ms, seconds } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
+import type { StartOptions } from '../../../sim/host/program.ts'
 import type { V3DiscoverySettings } from '../../discovery/v3/connection.ts'
 import type { NotSimulatedSetting } from '../../shared/event.ts'
 import { createLogLine } from '../logger.ts'
@@ -138,7 +139,7 @@ export type ConfigResult =
   | { readonly kind: 'exits'; readonly code: number; readonly lines: readonly OutputLine[] }
 
 /** The arguments, environment and files that a process starts with. */
-export interface ConfigSources {
+export interface ConfigSources extends Pick<StartOptions, 'hasAllFiles'> {
   /** The tag of etcd's image, if it has one. */
   readonly release?: string | undefined
   readonly etcdVersion: EtcdVersion
@@ -213,7 +214,7 @@ export function parseEtcdConfig(sources: ConfigSources): ConfigResult {
   const result =
     path === ''
       ? fromCommandLine({ profile, given: flags.settings, env: sources.env })
-      : fromFile(path, sources.files(path), profile)
+      : fromFile(path, sources, profile)
   return withLines(flags.lines, withProxyVariables(result, sources.env))
 }
 
@@ -297,8 +298,8 @@ function withIgnoredFlags(
   }
 }
 
-function fromFile(path: string, text: string | undefined, profile: ServerProfile): ConfigResult {
-  const file = parseConfigFile(path, text, profile)
+function fromFile(path: string, sources: ConfigSources, profile: ServerProfile): ConfigResult {
+  const file = parseConfigFile(path, sources.files(path), profile, sources.hasAllFiles === true)
   const note = 'Other configuration command line flags and environment variables will be ignored'
   const loading = `Loading server configuration from "${path}". ${note} if provided.`
   const lines = [createLogLine('I', 'etcdmain', loading)]

@@ -6,6 +6,7 @@
 // text.
 
 import { splitHostPort } from '../../../base/go/url.ts'
+import { showSettings } from '../../../base/text/shown.ts'
 import type { Micros } from '../../../base/time.ts'
 import { ms } from '../../../base/time.ts'
 import type { StartOptions } from '../../../sim/host/program.ts'
@@ -103,7 +104,12 @@ export function readConfig(options: StartOptions, hostName: string): ConfigResul
   return { kind: 'config', config: buildConfig(settings, hostName, addresses), warnings }
 }
 
-function gatherSettings({ env, args, files = NO_FILES }: StartOptions): SettingsResult {
+function gatherSettings({
+  env,
+  args,
+  files = NO_FILES,
+  hasAllFiles,
+}: StartOptions): SettingsResult {
   const fromFiles = readConfigFiles(files, findConfigFlag(args))
   if (fromFiles.kind === 'failed') return fromFiles
   const fromEnv = readEnvironment(env)
@@ -112,7 +118,7 @@ function gatherSettings({ env, args, files = NO_FILES }: StartOptions): Settings
   if (fromArgs.kind === 'failed') return fromArgs
   const { warnings } = fromArgs
   const settings: Settings = new Map([
-    ...fromFiles.settings,
+    ...(hasAllFiles ? showSettings(fromFiles.settings) : fromFiles.settings),
     ...fromEnv.settings,
     ...fromArgs.settings,
   ])
