@@ -17,17 +17,20 @@ function findYamlNode(text: string, path: YamlPath): YamlNode | undefined {
 const splice = (text: string, from: number, to: number, inserted = ''): string =>
   text.slice(0, from) + inserted + text.slice(to)
 
-/** Returns the offset after the last character of a node that is not white space. */
-function endOf(text: string, node: YamlNode): number {
+/** Returns the scalar or the flow collection with which a node ends. */
+function lastOf(text: string, node: YamlNode): YamlNode {
   const last =
     node.kind === 'list'
       ? node.items.at(-1)
       : node.kind === 'map'
         ? node.entries.at(-1)?.value
         : undefined
-  if (last !== undefined && !isFlow(text, node)) return endOf(text, last)
-  return text.slice(0, node.at.to).trimEnd().length
+  return last === undefined || isFlow(text, node) ? node : lastOf(text, last)
 }
+
+/** Returns the offset after the last character of a node that is not white space. */
+const endOf = (text: string, node: YamlNode): number =>
+  text.slice(0, lastOf(text, node).at.to).trimEnd().length
 
 const isFlow = (text: string, { at }: YamlNode): boolean => '[{'.includes(text.charAt(at.from))
 
@@ -36,6 +39,16 @@ const lineStart = (text: string, offset: number): number =>
 
 const nextLine = (text: string, offset: number): number =>
   text.indexOf('\n', offset) + 1 || text.length
+
+/** Returns the start of the line after a node. The blank lines after a `|+` block belong to it. */
+function lineAfter(text: string, node: YamlNode): number {
+  const { from, to } = lastOf(text, node).at
+  const keepsBlankLines = /^[|>]\d?\+/.test(text.slice(from, to))
+  return nextLine(text, keepsBlankLines ? to - 1 : endOf(text, node))
+}
+
+const insertLines = (text: string, offset: number, lines: string): string =>
+  splice(text, offset, offset, text.charAt(offset - 1) === '\n' ? lines : `\n${lines}`)
 
 /**
  * Removes a key from a map, or `count` items from a list, with the comments directly above. Returns
@@ -78,8 +91,7 @@ export function setYaml(text: string, path: YamlPath, value: string): string {
   const [end, entry] = [endOf(text, last.value), `${path.at(-1)}: ${value}`]
   if (isFlow(text, parent)) return splice(text, end, end, `, ${entry}`)
   const indent = ' '.repeat(last.keyAt.from - lineStart(text, last.keyAt.from))
-  const after = nextLine(text, end)
-  return `${text.slice(0, after).trimEnd()}\n${indent}${entry}\n${text.slice(after)}`
+  return insertLines(text, lineAfter(text, last.value), `${indent}${entry}\n`)
 }
 
 /** Appends items, given in flow style, to the list under a top-level key, which may be missing. */
@@ -88,11 +100,12 @@ export function appendYaml(text: string, key: string, ...items: readonly string[
   const list = findYamlNode(text, [key])
   const last = list?.kind === 'list' ? list.items.at(-1) : undefined
   if (list === undefined || last === undefined) {
-    return `${removeYaml(text, [key]).trimEnd()}\n${key}:\n${toLines('  ')}`
+    const rest = removeYaml(text, [key])
+    const documentEnd = /^\.\.\.(?!\S)/m.exec(rest)?.index ?? rest.length
+    return insertLines(rest, documentEnd, `${key}:\n${toLines('  ')}`)
   }
   const end = endOf(text, last)
   if (isFlow(text, list)) return splice(text, end, end, `, ${items.join(', ')}`)
   const indent = /^ */.exec(text.slice(lineStart(text, last.at.from)))?.[0]
-  const after = nextLine(text, end)
-  return `${text.slice(0, after).trimEnd()}\n${toLines(indent)}${text.slice(after)}`
+  return insertLines(text, lineAfter(text, last), toLines(indent))
 }

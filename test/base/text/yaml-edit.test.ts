@@ -19,12 +19,18 @@ test.each([
 test('replaces a value, or adds a missing key', () => {
   expect(setYaml('a: { b: "1" } # c\n', ['a', 'b'], '2')).toBe('a: { b: 2 } # c\n')
   expect(setYaml('a: 1', ['b'], '2')).toBe('a: 1\nb: 2\n')
+  expect(setYaml('a: |+\n  x\n\n...\n', ['b'], '2')).toBe('a: |+\n  x\n\nb: 2\n...\n')
 })
 
 test.each([
   ['a:\n- x\nb: 1\n', 'a:\n- x\n- y\nb: 1\n'],
   ['a: [x]\n', 'a: [x, y]\n'],
   ['a: []\nb: 1\n', 'b: 1\na:\n  - y\n'],
+  ['b: 1 # c\n...\n', 'b: 1 # c\na:\n  - y\n...\n'],
+  ['b: |+\n  x\n\n', 'b: |+\n  x\n\na:\n  - y\n'],
+  ['a:\n- |+\n  x\n\n\nb: 1\n', 'a:\n- |+\n  x\n\n\n- y\nb: 1\n'],
+  ['a:\n- |\n  x\n\nb: 1\n', 'a:\n- |\n  x\n- y\n\nb: 1\n'],
+  ['a:\n- |\n  x  \n', 'a:\n- |\n  x  \n- y\n'],
 ])('appends to the list in %j', (text, expected) => {
   expect(appendYaml(text, 'a', 'y')).toBe(expected)
 })
