@@ -3,7 +3,10 @@
 // they came from flags, variables, a configuration file or user-data.
 
 import { hostPortOf } from '../../base/address.ts'
-import { flagOfVariable, readSetting } from '../../base/text/flag-variable.ts'
+import { parseGoYaml } from '../../base/go/yaml-parse.ts'
+import type { YamlValue } from '../../base/go/yaml-v1-scalar.ts'
+import { decodeYamlDocument } from '../../base/go/yaml-value.ts'
+import { flagOfArgument, flagOfVariable, readSetting } from '../../base/text/flag-variable.ts'
 import { type EtcdVersion, hasV3Api } from '../../base/version.ts'
 import {
   type InitialMember,
@@ -46,12 +49,28 @@ function findConfigFile({ args, env }: StartOptions): string {
   return readSetting('config-file', args, env) ?? ''
 }
 
-/**
- * Replaces the bootstrap keys in the text of a configuration file, which must be block-style YAML.
- */
+/** Replaces the bootstrap keys of a configuration file. A file that is no YAML map stays as it is. */
 function withJoinKeys(text: string, cluster: readonly InitialMember[]): string {
-  const entries = text.split(/^(?=[\w-]+:)/m)
-  const kept = entries.filter((entry) => !isBootstrapSetting(entry.split(':')[0] ?? ''))
-  const added = withJoinFlags([], cluster).map((flag) => flag.slice(2).replace('=', ': '))
-  return `${kept.join('')}\n${added.join('\n')}\n`
+  const document = parseGoYaml(text, 'v3')
+  const decoded = document.kind === 'failed' ? document : decodeYamlDocument(document)
+  if (decoded.kind === 'failed' || decoded.value.kind !== 'map') return text
+  const entries = new Map(
+    [...decoded.value.entries].filter(([key]) => !isBootstrapSetting(key.toLowerCase())),
+  )
+  for (const flag of withJoinFlags([], cluster))
+    entries.set(flagOfArgument(flag), { kind: 'string', value: flag.slice(flag.indexOf('=') + 1) })
+  return toFlowYaml({ kind: 'map', entries })
+}
+
+function toFlowYaml(value: YamlValue): string {
+  switch (value.kind) {
+    case 'map':
+      return `{${[...value.entries].map(([key, one]) => `${JSON.stringify(key)}: ${toFlowYaml(one)}`).join()}}`
+    case 'list':
+      return `[${value.items.map(toFlowYaml).join()}]`
+    case 'float':
+      return String(value.value).replace('Infinity', '.inf').replace('NaN', '.nan')
+    default:
+      return JSON.stringify('value' in value ? value.value : null)
+  }
 }
