@@ -14,19 +14,20 @@ test.each([
   ['https://c.example/https://me:toast@a.example/b', 'https://c.example/https://a.example/b'],
   ['https:///me:toast@a.example/b.ign', 'https:///a.example/b.ign'],
   ['https://c.example/https://me:toast/x@a.example/b', 'https://c.example/https://a.example/b'],
-  ['https://a.example/etcd:v1@prod/b.ign', 'https://a.example/etcd:v1@prod/b.ign'],
   ['https:/,me:toast@a.example/b.ign', 'a.example/b.ign'],
   ['https://me:toasta.example/b.ign', 'https://me'],
 ])('the item of the config %s is %s', (url, item) => {
   expect(itemOfConfig(url)).toBe(item)
 })
 
-test('a config whose host may be a part of its password is named by a digest', () => {
-  const [first = '', second] = ['a', 'b'].map((host) =>
-    itemOfConfig(`https://me:p@toast?x@${host}.example/b.ign`),
-  )
+test.each([
+  ['https://me:p@toast?x@a.example/', 'https...'],
+  ['https://c.example/me:toast@a/', 'https://c.example/...'],
+  ['https://c.example/https:/me:toast@a/', 'https://c.example/https:/...'],
+])('a digest replaces what may be a password in %s', (folder, start) => {
+  const [first = '', second] = ['a.ign', 'b.ign'].map((name) => itemOfConfig(folder + name))
 
-  expect(first).toMatch(/^https\.\.\. \([\da-f]{4}\)$/)
+  expect(first.replace(/\([\da-f]{4}\)$/, '(*)')).toBe(`${start} (*)`)
   expect(first).not.toBe(second)
   expect(shortenItem(first)).toBe(first)
 })

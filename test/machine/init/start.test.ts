@@ -665,8 +665,8 @@ test.each([
 describe('hiding secrets changes no setting of a configuration file', () => {
   const peer = 'http://10.10.10.1:2380'
   const settings = Object.entries({
-    name: 'keyvalues@a',
-    'initial-cluster': `keyvalues@a=${peer}`,
+    name: 'key:values@a',
+    'initial-cluster': `key:values@a=${peer}`,
     'initial-advertise-peer-urls': peer,
   })
   const json = JSON.stringify(Object.fromEntries(settings))
