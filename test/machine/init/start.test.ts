@@ -649,6 +649,8 @@ test.each([
 
 test.each([
   ' --discovery-proxy hunter@b',
+  '\nEnvironment="ETCD_NAME=m1 HTTPS_PROXY=bob:hunter@proxy:3128"',
+  '\nEnvironment="ETCD_NAME=m1 ETCDCTL_USER=root:hunter"',
   ' --discovery-proxy="http://bob:1 hunter hunter@b"',
   ' --advertise-client-urls "http://bob@a.example:hunter hunter@b:2"',
   ' --key-file="-----BEGIN EC PRIVATE KEY----- hunter"',
