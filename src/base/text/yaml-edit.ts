@@ -47,8 +47,13 @@ function lineAfter(text: string, node: YamlNode): number {
   return nextLine(text, keepsBlankLines ? to - 1 : endOf(text, node))
 }
 
-const insertLines = (text: string, offset: number, lines: string): string =>
-  splice(text, offset, offset, text.charAt(offset - 1) === '\n' ? lines : `\n${lines}`)
+/** Inserts lines at the start of a line, or at the end of a text whose last line may be unfinished. */
+function insertLines(text: string, offset: number, lines: string): string {
+  const start = lineStart(text, offset)
+  return text.slice(start, offset).trim() === ''
+    ? splice(text, start, offset, lines)
+    : splice(text, offset, offset, `\n${lines}`)
+}
 
 /**
  * Removes a key from a map, or `count` items from a list, with the comments directly above. Returns

@@ -3,6 +3,7 @@
 // they came from flags, variables, a configuration file or user-data.
 
 import { hostPortOf } from '../../base/address.ts'
+import { goQuote } from '../../base/go/quote.ts'
 import { parseGoYaml } from '../../base/go/yaml-parse.ts'
 import type { YamlValue } from '../../base/go/yaml-v1-scalar.ts'
 import { decodeYamlDocument } from '../../base/go/yaml-value.ts'
@@ -65,9 +66,11 @@ function withJoinKeys(text: string, cluster: readonly InitialMember[]): string {
 function toFlowYaml(value: YamlValue): string {
   switch (value.kind) {
     case 'map':
-      return `{${[...value.entries].map(([key, one]) => `${JSON.stringify(key)}: ${toFlowYaml(one)}`).join()}}`
+      return `{${[...value.entries].map(([key, one]) => `${goQuote(key)}: ${toFlowYaml(one)}`).join()}}`
     case 'list':
       return `[${value.items.map(toFlowYaml).join()}]`
+    case 'string':
+      return goQuote(value.value)
     case 'float':
       return String(value.value).replace('Infinity', '.inf').replace('NaN', '.nan')
     default:

@@ -26,6 +26,7 @@ test.each([
   ['a:\n- x\nb: 1\n', 'a:\n- x\n- y\nb: 1\n'],
   ['a: [x]\n', 'a: [x, y]\n'],
   ['a: []\nb: 1\n', 'b: 1\na:\n  - y\n'],
+  ['b: |+\n  x\n  ', 'b: |+\n  x\na:\n  - y\n'],
   ['b: 1 # c\n...\n', 'b: 1 # c\na:\n  - y\n...\n'],
   ['b: |+\n  x\n\n', 'b: |+\n  x\n\na:\n  - y\n'],
   ['a:\n- |+\n  x\n\n\nb: 1\n', 'a:\n- |+\n  x\n\n\n- y\nb: 1\n'],

@@ -43,6 +43,7 @@ function parse(text: string, hasJoined: boolean) {
 
 test.each([
   ['JSON', JSON.stringify({ ...OWN, ...BOOTSTRAP }, null, 2)],
+  ['YAML with escapes', `x: "é😀\\x7f\\N\\"\\\\"\n${stringify({ ...OWN, ...BOOTSTRAP })}`],
   ['block YAML', stringify({ ...OWN, ...BOOTSTRAP })],
   [
     'indented YAML with an end marker',
