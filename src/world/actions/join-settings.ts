@@ -50,7 +50,7 @@ function findConfigFile({ args, env }: StartOptions): string {
   return readSetting('config-file', args, env) ?? ''
 }
 
-/** Replaces the bootstrap keys of a configuration file. A file that is no YAML map stays as it is. */
+/** Replaces the bootstrap keys of a configuration file. An invalid file is unchanged, so etcd reports its error. */
 function withJoinKeys(text: string, cluster: readonly InitialMember[]): string {
   const document = parseGoYaml(text, 'v3')
   const decoded = document.kind === 'failed' ? document : decodeYamlDocument(document)
@@ -63,6 +63,7 @@ function withJoinKeys(text: string, cluster: readonly InitialMember[]): string {
   return toFlowYaml({ kind: 'map', entries })
 }
 
+/** Writes a value as YAML that etcd decodes to the same value. */
 function toFlowYaml(value: YamlValue): string {
   switch (value.kind) {
     case 'map':
