@@ -63,6 +63,31 @@ async function openOwnFile(prepare = '') {
   return opened
 }
 
+async function openServed(file: string) {
+  const args = [resolve('dist/etcdsim.js'), 'playground', file, '--no-open', '--port', '0']
+  const server = spawn(process.execPath, args, { cwd: folder })
+  onTestFinished(() => void server.kill())
+  const [address] = await once(server.stdout, 'data')
+  return openPage(browser, `${address}`.trim())
+}
+
+/** Serves `PASSING` as `mine.yaml`, and accepts every question. */
+async function serveOwnFile() {
+  const file = join(folder, 'mine.yaml')
+  writeFileSync(file, PASSING)
+  const { page, errors } = await openServed('mine.yaml')
+  const questions: string[] = []
+  page.on('dialog', (dialog) => {
+    if (dialog.type() === 'confirm') questions.push(dialog.message())
+    void dialog.accept()
+  })
+  const reloadWith = (text: string) => {
+    writeFileSync(file, text)
+    return after(page, page.reload())
+  }
+  return { page, errors, questions, reloadWith }
+}
+
 /** Runs a failing scenario with the HTML reporter, and follows the report's link. */
 async function openFromReport(scenario: string, ...options: string[]) {
   writeFileSync(join(folder, 'c.yaml'), scenario)
@@ -154,18 +179,7 @@ duration: 8s
   mkdirSync(join(folder, 'cases'))
   writeFileSync(join(folder, 'cases/a.yaml'), scenario)
   writeFileSync(join(folder, 'production.yaml'), base)
-  const args = [
-    resolve('dist/etcdsim.js'),
-    'playground',
-    'cases/a.yaml',
-    '--no-open',
-    '--port',
-    '0',
-  ]
-  const server = spawn(process.execPath, args, { cwd: folder })
-  onTestFinished(() => void server.kill())
-  const [address] = await once(server.stdout, 'data')
-  const { page, errors } = await openPage(browser, `${address}`.trim())
+  const { page, errors } = await openServed('cases/a.yaml')
   expect(await verdictOf(page)).toBe('✓ Passed on 3.5')
 
   await after(page, page.getByRole('combobox', { name: 'etcd version' }).selectOption('3.6'))
@@ -197,6 +211,26 @@ duration: 8s
   await showTab(page, 'Config')
   expect(questions.at(-1)).toContain('cases/a.yaml has changed on disk')
   expect([await editorOf(page).inputValue(), errors]).toEqual([scenario, []])
+})
+
+test('an edit is kept without a question while the file on disk has an error', async () => {
+  const { page, errors, questions, reloadWith } = await serveOwnFile()
+  const edited = `${PASSING}# My edit.\n`
+  await runEdited(page, () => edited)
+  await page.waitForURL(/v=config/)
+
+  await reloadWith(`${PASSING}bogus: 1\n`)
+  expect(await page.getByRole('alert').textContent()).toContain('bogus')
+  const rejected = page.url()
+  await reloadWith(PASSING)
+  expect([await editorOf(page).inputValue(), questions]).toEqual([edited, []])
+  // Chromium can lose the state of a history entry that is rewritten during a reload.
+  await page.waitForURL(({ href }) => href !== rejected)
+
+  await reloadWith(`${PASSING}bogus: 1\n`)
+  await reloadWith(`${PASSING}seed: 2\n`)
+  expect(questions).toEqual([expect.stringContaining('mine.yaml has changed on disk')])
+  expect([await editorOf(page).inputValue(), errors]).toEqual([`${PASSING}seed: 2\n`, []])
 })
 
 test('an edited sandbox has its new size and further spares, and a new one has no edit', async () => {

@@ -49,6 +49,13 @@ export function markSaved(spec: RunSpec, text: string): void {
     storeDraft(file, { ...draft, isSaved: true })
 }
 
+/** Lists the drafts of a workspace whose files have changed on disk since the edit began. */
+export const listOutdatedDrafts = (id: string, onDisk: FileEdits) =>
+  Object.entries(allDrafts.value[id] ?? {}).flatMap(([file, draft]) => {
+    const current = onDisk[file] ?? draft.original
+    return current === draft.original ? [] : { ...draft, file, current }
+  })
+
 /**
  * Moves the drafts of a workspace to the files that a served page has just read from disk. If a file has changed
  * in both places, the reader decides. Returns the files whose drafts were given up.
@@ -61,20 +68,16 @@ export function rebaseDrafts(
   nameOf: (file: string) => string,
   savedText: string | undefined,
 ): string[] {
-  return Object.entries(allDrafts.value[id] ?? {}).flatMap(
-    ([file, { original, text, isSaved }]) => {
-      const current = onDisk[file] ?? original
-      if (current === original) return []
-      const isDropped =
-        [original, current].includes(text) ||
-        (isSaved && current === savedText) ||
-        confirm(
-          `${nameOf(file)} has changed on disk, and you have edited it here.\n\nOK discards your edit and shows the file on disk. Cancel keeps your edit.`,
-        )
-      storeDraft(file, isDropped ? undefined : { original: current, text }, id)
-      return isDropped ? file : []
-    },
-  )
+  return listOutdatedDrafts(id, onDisk).flatMap(({ file, current, original, text, isSaved }) => {
+    const isDropped =
+      [original, current].includes(text) ||
+      (isSaved && current === savedText) ||
+      confirm(
+        `${nameOf(file)} has changed on disk, and you have edited it here.\n\nOK discards your edit and shows the file on disk. Cancel keeps your edit.`,
+      )
+    storeDraft(file, isDropped ? undefined : { original: current, text }, id)
+    return isDropped ? file : []
+  })
 }
 
 const hasUnsavedDrafts = (): boolean =>

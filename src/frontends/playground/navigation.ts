@@ -2,16 +2,17 @@
 
 import { effect } from '@preact/signals'
 import { deepEqual } from 'fast-equals'
-import { SimError } from '../../base/errors.ts'
+import { type Issue, SimError } from '../../base/errors.ts'
 import { visibleTabs } from './dock/dock.tsx'
 import { toDisplayPath } from './documents.ts'
-import { findLastSave, rebaseDrafts, workspace, workspaceOf } from './drafts.ts'
+import { findLastSave, listOutdatedDrafts, rebaseDrafts, workspace, workspaceOf } from './drafts.ts'
 import { type Link, parseLink } from './link.ts'
 import { noteRelease, reject } from './notices.tsx'
 import { confirmLoaded } from './open-file.tsx'
 import type { PlaygroundRun } from './play.ts'
 import {
   cancelLoad,
+  findErrors,
   load,
   seek,
   toggleViewpoint,
@@ -64,13 +65,18 @@ export function parseStart(hash: string): { link: Link; spec: RunSpec } | undefi
   }
 }
 
-/** Returns a run without the edits that the reader gives up for the files on disk. */
-function reconcile(spec: RunSpec, opened: string): RunSpec {
-  if (!isOfEmbeddedFile(spec)) return spec
-  const { edits } = defaultRunSpec(spec.scenarioName)
+/** Shows a run without the edits that the reader gives up for the files on disk, once those are valid. */
+async function reconcile(link: Link, spec: RunSpec, opened: string): Promise<void> {
+  const onDisk = defaultRunSpec(spec.scenarioName)
+  const { etcdVersion } = spec
+  let errors = await findErrors(onDisk)
+  // A file may be valid only for the version that `--etcd-version` has chosen.
+  if (errors?.length && etcdVersion) errors = await findErrors({ ...onDisk, etcdVersion })
+  if (errors === undefined) return
+  if (errors.length > 0) return rejectFile(link, spec, opened, errors)
   const nameOf = (path: string) => toDisplayPath(spec, path)
-  const dropped = rebaseDrafts(opened, edits, nameOf, findLastSave(spec)?.text)
-  return withoutEdits(spec, dropped)
+  const dropped = rebaseDrafts(opened, onDisk.edits, nameOf, findLastSave(spec)?.text)
+  show(link, withoutEdits(spec, dropped), opened)
 }
 
 /** Applies a URL fragment. Returns true if that started loading a run. */
@@ -82,17 +88,23 @@ function open(hash: string): boolean {
   if (isReportShown.value) cancelLoad()
   if (start === undefined) return false
   const opened = readWorkspace() ?? workspaceOf(start.spec)
-  const [link, spec] = [start.link, reconcile(start.spec, opened)]
+  const { link, spec } = start
   noteRelease(link, spec)
-  const { seq = 0, offset = 0 } = link.position ?? {}
-  const at = (loaded: PlaygroundRun): number => frameIndexOf(loaded.playback.frames, seq) + offset
-  const { readErrors } = embedded
-  if (readErrors !== undefined && isOfEmbeddedFile(spec)) {
-    cancelLoad()
-    reject(spec.file ?? spec.scenarioName, readErrors)
-    leaveUnopened(link, spec, opened)
+  if (!isOfEmbeddedFile(spec)) return show(link, spec, opened)
+  if (embedded.readErrors !== undefined) {
+    rejectFile(link, spec, opened, embedded.readErrors)
     return false
   }
+  if (listOutdatedDrafts(opened, defaultRunSpec(spec.scenarioName).edits).length === 0)
+    return show(link, spec, opened)
+  void reconcile(link, spec, opened)
+  return true
+}
+
+/** Shows a run at the place that its link names. Returns true if that started loading it. */
+function show(link: Link, spec: RunSpec, opened: string): boolean {
+  const { seq = 0, offset = 0 } = link.position ?? {}
+  const at = (loaded: PlaygroundRun): number => frameIndexOf(loaded.playback.frames, seq) + offset
   const isShown = loadingScenario.value === null && !isBusy.value && deepEqual(spec, runSpec.value)
   if (isShown) {
     workspace.value = opened
@@ -112,6 +124,13 @@ function open(hash: string): boolean {
     })
   }
   return !isShown
+}
+
+/** Shows the errors of the files on disk in place of a run. */
+function rejectFile(link: Link, spec: RunSpec, opened: string, errors: readonly Issue[]): void {
+  cancelLoad()
+  reject(spec.file ?? spec.scenarioName, errors)
+  leaveUnopened(link, spec, opened)
 }
 
 function leaveUnopened(link: Link, spec: RunSpec, opened: string): void {
