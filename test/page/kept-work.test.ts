@@ -233,6 +233,24 @@ test('an edit is kept without a question while the file on disk has an error', a
   expect([await editorOf(page).inputValue(), errors]).toEqual([`${PASSING}seed: 2\n`, []])
 })
 
+test('"Run it without my changes" is offered only if the file on disk can run', async () => {
+  const { page, errors, reloadWith } = await serveOwnFile()
+  const offer = page.getByRole('button', { name: 'Run it without my changes' })
+  await reloadWith(PASSING.replace('cluster: 1', 'cluster: 3'))
+  await page.evaluate(
+    "etcdsim.load({ ...etcdsim.runSpec.value, steps: [{ at: '5s', crash: 'm3' }] })",
+  )
+
+  await reloadWith(`${PASSING}bogus: 1\n`)
+  expect(await page.getByRole('alert').textContent()).toContain('bogus')
+  expect(await offer.count()).toBe(0)
+
+  await reloadWith(PASSING)
+  expect(await page.getByRole('alert').textContent()).toContain('m3')
+  await after(page, offer.click())
+  expect([await verdictOf(page), errors]).toEqual(['✓ Passed', []])
+})
+
 test('an edited sandbox has its new size and further spares, and a new one has no edit', async () => {
   const { page } = await openPage(browser, '#s=sandbox:3.6:3')
   await runEdited(page, (text) => text.replace('size: 3', 'size: 2').replace('3.6', '3.5'))

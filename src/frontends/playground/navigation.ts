@@ -20,11 +20,12 @@ import {
   withoutSavedSteps,
 } from './player/player.ts'
 import { showInitialView } from './report/failures.ts'
-import { type RunSpec, withoutEdits } from './run-spec.ts'
+import { isAsWritten, type RunSpec, withoutEdits } from './run-spec.ts'
 import { leaveViewpoint } from './stage/machine-view.ts'
 import { chosenView } from './stage/raft/state.ts'
 import {
   activeTab,
+  canRunUnchanged,
   currentRun,
   defaultRunSpec,
   departures,
@@ -120,7 +121,10 @@ function show(link: Link, spec: RunSpec, opened: string): boolean {
       await load(unsaved, at, { link: { ...link, departures }, workspace: opened })
       const isInvalid = issues.value.length > 0
       if (confirmLoaded(unsaved)) void restoreSelection(link)
-      else if (isInvalid && spec.file !== undefined) leaveUnopened(link, spec, opened)
+      else if (isInvalid && spec.file !== undefined) {
+        leaveUnopened(link, spec, opened)
+        await tryUnchanged(spec)
+      }
     })
   }
   return !isShown
@@ -135,8 +139,18 @@ function rejectFile(link: Link, spec: RunSpec, opened: string, errors: readonly 
 
 function leaveUnopened(link: Link, spec: RunSpec, opened: string): void {
   unopened.value = spec
+  canRunUnchanged.value = false
   isReportShown.value = false
   keepInAddressBar(link, spec, opened)
+}
+
+/** Finds out whether only the reader's changes keep a file from running. */
+async function tryUnchanged(spec: RunSpec): Promise<void> {
+  if (!isOfEmbeddedFile(spec) || (isAsWritten(spec) && spec.originals === undefined)) return
+  const errors = await findErrors(defaultRunSpec(spec.scenarioName))
+  if (errors === undefined) return
+  canRunUnchanged.value = errors.length === 0
+  isBusy.value = false
 }
 
 /** Restores the tab, the selected machine and the viewpoint from the URL, ignoring unknown names. */
