@@ -104,6 +104,26 @@ test.each([LAPTOP, PHONE])('a notice covers nothing at $viewport.width px', asyn
   expect(await findAxeViolations(page)).toEqual([])
 })
 
+test('a notice and a fault leave room for three machines on a short phone', async () => {
+  const steps = encodeURIComponent('[{"at":"3s","crash":"m1"}]')
+  write(
+    'three.yaml',
+    'etcd-version: "3.5"\ncluster: 3\nsteps: [{ at: 8s, etcdctl: put /a 1 }]\nduration: 10s\n',
+  )
+  etcdsim('playground three.yaml --save three.html')
+  const address = `${urlOf('three.html')}#p=1.0&s=three&steps=${steps}&w=raft`
+  const { page } = await openPage(browser, address, { viewport: { width: 390, height: 664 } })
+
+  await page.evaluate(
+    'etcdsim.seek(etcdsim.currentRun.value.playback.frames.findIndex(({ t }) => t >= 3e6))',
+  )
+
+  expect(await page.locator('.notice, .chip').count()).toBe(2)
+  await expect
+    .poll(async () => (await bottomOf(page, '.raft')) - (await bottomOf(page, '.stage')))
+    .toBeLessThan(1)
+})
+
 test('a failure whose scenario has changed says that it is another run', async () => {
   const { page } = await openPage(browser, urlOf('report.html'))
 
