@@ -251,6 +251,21 @@ test('"Run it without my changes" is offered only if the file on disk can run', 
   expect([await verdictOf(page), errors]).toEqual(['✓ Passed', []])
 })
 
+test('Save says to copy a download over the file of the same name', async () => {
+  const { page } = await serveOwnFile()
+  await page.evaluate(
+    "etcdsim.load({ ...etcdsim.runSpec.value, steps: [{ at: '7s', crash: 'm1', duration: '1s' }] })",
+  )
+  await page.getByRole('button', { name: 'Save', exact: true }).click()
+
+  const { 'mine.yaml': saved } = await saveScenarioFiles(page)
+
+  expect(await page.getByRole('dialog').getByRole('status').textContent()).toBe(
+    'Copy the download over your mine.yaml.',
+  )
+  expect(saved).toContain('allow-failure: true')
+})
+
 test('an edited sandbox has its new size and further spares, and a new one has no edit', async () => {
   const { page } = await openPage(browser, '#s=sandbox:3.6:3')
   await runEdited(page, (text) => text.replace('size: 3', 'size: 2').replace('3.6', '3.5'))
