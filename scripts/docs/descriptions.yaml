@@ -111,6 +111,7 @@ event-fields:
   action: The step in its internal form, which may change between releases.
   address: The `host:port` that was dialled.
   args: The arguments of the command.
+  assertion: The assertion that has failed inside the simulated etcd, if that is the cause.
   attachedTo: The ID of the lease that a put has attached the key to. Absent if there is none.
   value: The new value of the key. Absent for a deletion or a directory, and if it is longer than 4,096 bytes.
   attempts: If the last call of the command has failed, a list of its latest attempt at each endpoint, oldest first. Each has an `address`, and a `failure` if the connection failed.

@@ -29,7 +29,11 @@ export function identifyPeer(
 /**
  * Prints a fatal error that bypasses etcd's logger, such as a Go panic, and emits `etcd.failed`.
  */
-export function printFatalError(system: System, error: string): void {
+export function printFatalError(
+  system: System,
+  error: string,
+  cause?: { readonly assertion: string },
+): void {
   system.log(error)
-  emitEvent(system, { kind: 'etcd.failed', error })
+  emitEvent(system, { kind: 'etcd.failed', error, ...cause })
 }

@@ -7,12 +7,9 @@ import type { System } from '../../sim/host/system.ts'
 import { isEtcd } from './is-etcd.ts'
 import type { Process } from './processes.ts'
 
-/** Begins the `error` of the `etcd.failed` event. No real etcd prints this. */
-export const ASSERTION_PANIC = 'panic: etcdsim: '
-
 /** Ends an etcd whose assertion has failed. Rethrows any other error. */
 export function panicOnAssertion(thrown: unknown, { program }: Process, system: System): void {
   if (!(thrown instanceof AssertionError && isEtcd(program))) throw thrown
-  printFatalError(system, ASSERTION_PANIC + thrown.summary)
+  printFatalError(system, `panic: etcdsim: ${thrown.summary}`, { assertion: thrown.summary })
   system.exit(2)
 }

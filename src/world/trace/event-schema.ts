@@ -400,7 +400,7 @@ const TABLE: FieldTable = {
   },
   'server.listening': { needs: [], ...MEMBER, clientUrl: URL, peerUrl: URL },
   'etcd.started': { needs: [], etcdVersion: MINOR_VERSION, args: 'texts', env: 'texts' },
-  'etcd.failed': { needs: [], error: 'text' },
+  'etcd.failed': { needs: [], error: 'text', assertion: 'optional text' },
   'etcd.setting-ignored': { needs: ['etcd-3'], flag: SETTING, etcdVersion: MINOR_VERSION },
   'etcd.version-refused': {
     needs: ['etcd-3'],
