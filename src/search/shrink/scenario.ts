@@ -103,12 +103,6 @@ export async function shrinkScenario(
         throw thrown
       }
     },
-    // A property can also be false in a smaller cluster for a trivial reason.
-    controls: [
-      'bugs' as const,
-      ...(isViolation(main) && !main.isOfProperty ? [] : ['faults' as const]),
-      ...(baseline && original.identity.fuzz === undefined ? ['generated faults' as const] : []),
-    ].map((without) => (candidate) => ({ ...candidate, without })),
   }
   const target = first.toKeyed(main)
   const failures = [target, ...first.failures.map(first.toKeyed)] as const
@@ -128,33 +122,17 @@ export async function shrinkScenario(
         )
       : []
   const controls = [
-    ...(subject.controls ?? []),
-    ...retries.map((retry) => (candidate: Candidate) => ({ ...candidate, retry })),
-  ]
+    ...listOmissions(main, baseline !== undefined && original.identity.fuzz === undefined),
+    ...retries.map((retry) => ({ retry })),
+  ].map((change) => (candidate: Candidate) => ({ ...candidate, ...change }))
   const stages = listStages(target, { hasModel, hasBugs, canReseed: baseline !== undefined })
-  let result: Shrunk<Candidate> = { smallest: original, attempts: 0, isMinimal: true }
-  for (const { until, ...stage } of stages) {
-    const { attempts, isMinimal } = result
-    const next = await shrink(
-      result.smallest,
-      failures,
-      { ...subject, controls, ...stage },
-      {
-        signal,
-        maxTimeUs: until * maxTimeUs - 1000 * (Date.now() - startedAt),
-        onProgress: (smallest, more) =>
-          options.onProgress?.(
-            `${describe(smallest)} after ${formatCount(attempts + more, 'attempt')}`,
-          ),
-      },
-    )
-    result = {
-      ...next,
-      attempts: attempts + next.attempts,
-      isMinimal: isMinimal && (next.isMinimal || until === 1),
-    }
-  }
-  const { smallest, ...outcome } = result
+  const { smallest, ...outcome } = await shrinkInStages(original, failures, {
+    stages: stages.map((stage) => ({ ...subject, controls, ...stage })),
+    timeLeftAt: (share) => share * maxTimeUs - 1000 * (Date.now() - startedAt),
+    signal,
+    onProgress: (candidate, attempts) =>
+      options.onProgress?.(`${describe(candidate)} after ${formatCount(attempts, 'attempt')}`),
+  })
   return {
     ...formatDocument(edit(smallest, [statements.get(smallest) ?? stateMainFailure(first)])),
     size: describe(smallest),
@@ -164,6 +142,35 @@ export async function shrinkScenario(
       faults.some(isWorkloadStep) && (smallest.input.steps ?? []).some(isWorkloadStep),
     ...outcome,
   }
+}
+
+interface Schedule extends Pick<ShrinkLimits<Candidate>, 'signal' | 'onProgress'> {
+  readonly stages: readonly (Shrinkable<Candidate> & { readonly until: number })[]
+  /** Returns the microseconds until that share of the whole time is used up. */
+  readonly timeLeftAt: (share: number) => number
+}
+
+/** Each stage goes on from the smallest candidate of the one before it. */
+async function shrinkInStages(
+  original: Candidate,
+  failures: readonly [KeyedFailure, ...KeyedFailure[]],
+  { stages, timeLeftAt, signal, onProgress }: Schedule,
+): Promise<Shrunk<Candidate>> {
+  let result: Shrunk<Candidate> = { smallest: original, attempts: 0, isMinimal: true }
+  for (const { until, ...stage } of stages) {
+    const { attempts, isMinimal } = result
+    const next = await shrink(result.smallest, failures, stage, {
+      signal,
+      maxTimeUs: timeLeftAt(until),
+      onProgress: (smallest, more) => onProgress?.(smallest, attempts + more),
+    })
+    result = {
+      ...next,
+      attempts: attempts + next.attempts,
+      isMinimal: isMinimal && (next.isMinimal || until === 1),
+    }
+  }
+  return result
 }
 
 /** @throws {SimError} SHRINK_NO_FAILURE. */
@@ -189,6 +196,14 @@ function chooseFailure(
     hint: 'Choose a seed that fails, or add an expectation that fails.',
   })
 }
+
+/** Returns what the control runs leave out. A property can also be false in a smaller cluster for a trivial reason. */
+const listOmissions = (main: FailureFacts, isCaseOfUser: boolean) =>
+  [
+    'bugs' as const,
+    ...(isViolation(main) && !main.isOfProperty ? [] : ['faults' as const]),
+    ...(isCaseOfUser ? ['generated faults' as const] : []),
+  ].map((without) => ({ without }))
 
 /** Returns the failures of a candidate that count in the comparison with the original. */
 function listKeyedFailures(
