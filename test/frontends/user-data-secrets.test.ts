@@ -182,3 +182,35 @@ test('only a repeated key that replaces its value is said to do so', () => {
   expect(codesOf('hostname: a\n')).toEqual(['CLOUD_CONFIG_DUPLICATE_KEY'])
   expect(codesOf('users: [{ name: a }]\n')).toEqual([])
 })
+
+test.each(['https://ops:hunter@disc.example/TOKEN', 'https://disc.example/TOKEN?key=hunter'])(
+  'a cluster forms with the discovery URL %s, and hides its secret',
+  (url) => {
+    const token = '0123456789abcdef0123456789abcdef'
+    const userData = `#cloud-config
+coreos:
+  etcd2:
+    discovery: ${url.replace('TOKEN', token)}
+    advertise-client-urls: http://$private_ipv4:2379
+    initial-advertise-peer-urls: http://$private_ipv4:2380
+    listen-client-urls: http://0.0.0.0:2379
+    listen-peer-urls: http://$private_ipv4:2380
+  units: [{ name: etcd2.service, command: start }]
+`
+    const run = runScenario(
+      scenario({
+        cluster: { size: 3, 'user-data': userData },
+        'allow-skipped': ['etcd2'],
+        expect: [
+          { at: '10s', healthy: true },
+          { at: '10s', healthy: false },
+        ],
+        duration: '10s',
+      }),
+    )
+
+    expect(run.failures).toMatchObject([{ name: expect.stringContaining('healthy: false') }])
+    expect(run.report().registries).toMatchObject([{ token }])
+    expect(JSON.stringify([run, [...run.trace], run.report()])).not.toContain('hunter')
+  },
+)

@@ -1,6 +1,6 @@
 // Hides the secrets in the value of one of etcd's settings. etcd is given the result, so it must be
 // valid exactly if the value is, and two values that etcd compares must stay equal or different.
-// Two parts are hidden: the user part of an address, and whatever follows the end of a value.
+// Hidden are the user part of an address, the query of a discovery URL, and whatever follows the end of a value.
 
 import { parseUrl } from '../go/url.ts'
 import { shortDigest } from '../hash.ts'
@@ -26,6 +26,10 @@ const LIST_ENTRY =
  */
 const END_OF_VALUE =
   /[\n\r]|PRIVATE KEY-----|(^|\s)--?[a-z][\w-]*[\s=]|(--[a-z][\w-]*|[A-Z][A-Z\d_]{2}|_proxy|(?<=[^\s,])[ \t]+\w+)=(?!=)|[\s=](?=[^\s:]*:[^\s@]*@)/
+
+/** The user part of a remote location. etcd downloads no file and uploads no log, but people try. */
+const USER_OF_URL =
+  /(?<=\b(https?|s3a?|gs|az|oss|swift|s?ftps?|scp|ssh|git|rsync|smb|nfs|syslog|tcp|udp|vault):\/\/)((?!:\/\/).)*(?=@)/gi
 
 /** The digest keeps different texts different. */
 const toPlaceholder = (text: string): string => `${REDACTED}-${shortDigest(text)}`
@@ -92,6 +96,20 @@ function hideUserOfAddress(address: string, flag: string): string {
   return address.slice(0, from) + hideUser(address.slice(from, to), isCompared) + address.slice(to)
 }
 
+/** Masks the values in the query of a URL. Those that the service itself takes, such as `size=3`, stay. */
+function hideQuery(address: string): string {
+  const parsed = parseUrl(address)
+  // Without a path, the question mark may be part of a password.
+  if (parsed.kind !== 'url' || parsed.url.path === '') return address
+  return address.replace(/\?[^#\s]*/, (query) =>
+    query.replace(/([?&](?:[\w.-]+=)?)([^&]+)/g, (whole, name: string, value: string) =>
+      /^(\d\d?|true|false)$/.test(value) || isPlaceholder(value)
+        ? whole
+        : name + toPlaceholder(value),
+    ),
+  )
+}
+
 function showList(text: string, flag: string): string {
   // A password may have a comma, so only one that a URL follows is sure to separate two addresses.
   const entries = text
@@ -113,10 +131,13 @@ function showList(text: string, flag: string): string {
 export function showSetting(text: string, name: string): Shown {
   const flag = flagOfVariable(name)
   if (text !== '' && PASSWORD_FLAGS.includes(flag)) return REDACTED as Shown
-  if (LIST_SETTING.test(flag)) return showList(text, flag) as Shown
-  // etcd downloads no file, but people try.
-  const isAddress = /-(file|outputs)$/.test(flag) && /^https?:\/\//.test(text)
-  const value = hideRest(isAddress ? hideUserOfAddress(text, flag) : text)
+  if (LIST_SETTING.test(flag))
+    return showList(flag === 'discovery' ? hideQuery(text) : text, flag) as Shown
+  // Names and tokens are no secrets, and must equal their copies outside user-data.
+  const isIdentity = /(^name|-token)$/.test(flag)
+  const value = hideRest(
+    isIdentity ? text : text.replace(USER_OF_URL, (user) => hideUser(user, true)),
+  )
   // In `initial-cluster`, a name ends at `=`.
   const isCut = flag === 'name' && value.includes('=')
   return (isCut ? hideFrom(value, value.indexOf('=') + 1) : value) as Shown

@@ -346,7 +346,7 @@ function listRegistries(run: Simulation): readonly ReportRegistry[] {
     if (event.kind === 'etcd.configured' && !isDiscoveryHost(machine))
       urls.set(machine, event.discovery)
   }
-  const used = [...urls.values()].flatMap((url) => /([^/]+)\/*$/.exec(url)?.[1] ?? [])
+  const used = [...urls.values()].flatMap((url) => /([^/?]+)\/*(\?|$)/.exec(url)?.[1] ?? [])
   return [...new Set(urls.size === 0 ? [run.scenario.token] : used)].flatMap((token) => {
     const registry = run.registry(token)
     if (registry === undefined) return []

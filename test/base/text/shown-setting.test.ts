@@ -3,7 +3,13 @@ import { showSetting } from '../../../src/base/text/shown-setting.ts'
 
 test.each([
   ['discovery', 'https://deploy:123/Hunter2x@disc.example.com/abc'],
+  ['discovery', 'https://disc.example.com/abc?size=3&sig=Hunter2x=='],
+  ['discovery', 'https://disc.example.com/abc?Hunter2x'],
+  ['discovery', 'https://disc.example.com/abc?key=a@Hunter2x'],
   ['ETCD_TRUSTED_CA_FILE', 'https://deploy:Hunter2x@vault.example.com/ca.pem'],
+  ['peer-cert-file', 's3://AKIA:Hunter2x@bucket/a.pem'],
+  ['log-outputs', 'stderr,https://a:b@c,sftp://bob:Hunter2x@logs'],
+  ['discovery-cacert', 'https://bob:a/Hunter2x@vault/ca'],
   ['initial-cluster', 'm1 http://u:Hunter2x@a:2380 m2=http://b:2380'],
 ])('%s hides the password of %s', (name, value) => {
   expect(showSetting(value, name)).not.toContain('Hunter2x')
@@ -11,6 +17,8 @@ test.each([
 
 test.each([
   ['discovery', 'http://discovery:2379/team@example.com'],
+  ['discovery', 'https://discovery.etcd.io/new?size=3'],
+  ['log-outputs', 'file:///var/log/etcd@1.log'],
   ['cert-file', '/etc/ssl/a:b@c.pem'],
 ])('%s keeps %s', (name, value) => {
   expect(showSetting(value, name)).toBe(value)
