@@ -466,9 +466,18 @@ describe('a machine without etcd, beside one that runs it,', () => {
 
   test.each([
     ['etcd.service', 'ExecStart=/opt/bin/run'],
+    ['etcd3.service', 'ExecStart=/opt/bin/run'],
+    ['a.service', 'ExecStart=/opt/start-etcd.sh'],
     ['etcd-exporter.service', 'ExecStart=/opt/bin/run /usr/bin/etcd'],
   ])('cannot have %s with %s accepted', (name, command) => {
     expect(withUnit(name, command)[0]?.hint).toContain('No etcd has started on client')
+  })
+
+  test('cannot have a script accepted that calls etcd through PATH', () => {
+    const command = 'ExecStart=/opt/go'
+    const text = cloudConfig({ kv: command, '/opt/go': '#!/bin/sh\netcd --name a\n' })
+
+    expect(run(withClient(text, [command])).failures[0]?.hint).toContain('No etcd has started')
   })
 
   test("can have Ubuntu's cloud-config accepted by any of its keys", () => {
