@@ -123,17 +123,20 @@ duration: 10s
   expect(failures).toMatchObject([{ kind: 'property' }])
 })
 
-test('a bare machine in another region does not give a joiner its public address', () => {
-  const { verdict } = runText(`
+test.each([true, false])(
+  'a client in another region (bare: %s) does not give a joiner its public address',
+  (bare) => {
+    const { verdict } = runText(`
 cluster: 1
 machines:
   - { name: m2, private-ipv4: 10.0.0.2, public-ipv4: 198.51.100.2, boot-at: never }
-  - { name: laptop, region: office, bare: true, private-ipv4: 10.1.0.1 }
+  - { name: laptop, region: office, bare: ${bare}, private-ipv4: 10.1.0.1 }
 steps:
   - { at: 8s, join: m2 }
   - { after: 2s, curl: { url: "http://10.0.0.2:2379/health", from: m1 } }
 duration: 25s
 `)
 
-  expect(verdict.kind).toBe('passed')
-})
+    expect(verdict.kind).toBe('passed')
+  },
+)
