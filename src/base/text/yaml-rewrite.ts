@@ -56,7 +56,8 @@ export function rewriteYaml(written: string, change: Change): string {
     .replace(/(?<!\n)$/, '\n')
   // Spaces on a last line without its end are dropped, unless they belong to a block scalar.
   const trimmed = written.endsWith(' ') ? ended.replace(/\n +\n$/, '\n') : ended
-  const isSame = trimmed === ended || deepEqual(parse(trimmed), parse(written))
+  const read = (text: string) => parse(text, { maxAliasCount: -1 })
+  const isSame = trimmed === ended || deepEqual(read(trimmed), read(written))
   const text = isSame ? trimmed : ended
   return withLineEndsOf(written, mark + new Rewriter(text, change).rewrite())
 }

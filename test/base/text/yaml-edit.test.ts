@@ -78,3 +78,9 @@ test('a key that is commented out keeps its lines, and its aliases keep their va
 
   expect(editYaml(text, [commentOut('a')])).toBe('# a:\n#   - &x one # c\nb: one\n')
 })
+
+test('edits a text with many aliases whose last line has only spaces', () => {
+  const text = `a: &x 1\nb:\n${'- *x\n'.repeat(120)}`
+
+  expect(editYaml(`${text}  `, [set(['c'], 2)])).toBe(`${text}c: 2\n`)
+})
