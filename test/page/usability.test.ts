@@ -266,15 +266,16 @@ test('reopens a saved run with the same fingerprint and exports a self-contained
 
   const other = await openPage(browser)
   const open = async (buffer: Buffer): Promise<void> => {
+    await other.page.getByRole('button', { name: 'Three machines bootstrap' }).click()
     const coming = other.page.waitForEvent('filechooser')
     await other.page.getByRole('button', { name: 'Open a scenario or trace' }).click()
     await (await coming).setFiles({ name: 'mine.yaml', mimeType: 'text/yaml', buffer })
   }
-  await other.page.getByRole('button', { name: 'Three machines bootstrap' }).click()
   await open(Buffer.from('title: nothing else'))
   expect(await other.page.getByRole('alert').first().textContent()).toContain('Line 1')
   await open(yaml)
-  await other.page.getByRole('dialog').waitFor({ state: 'hidden' })
+  await other.page.getByRole('alert').waitFor({ state: 'detached' })
+  await settled(other.page)
   expect((await shownRun(other.page)).fingerprint).toBe(fingerprint)
 
   const faults = `(text) => {
