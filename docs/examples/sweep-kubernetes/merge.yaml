@@ -10,7 +10,7 @@ spec:
       securityContext: { fsGroup: 1000 }
       containers:
         - name: etcdsim
-          image: registry.example.com/etcdsim:1.7.0-dev
+          image: registry.example.com/etcdsim:1.7.0
           workingDir: /results
           command: [etcdsim, merge-reports, out]
           resources:

@@ -31,7 +31,7 @@ spec:
       securityContext: { fsGroup: 1000 }
       containers:
         - name: etcdsim
-          image: registry.example.com/etcdsim:1.7.0-dev
+          image: registry.example.com/etcdsim:1.7.0
           # The image holds the scenarios, so a node must not use an earlier build.
           imagePullPolicy: Always
           workingDir: /results
