@@ -16,6 +16,7 @@ export type Exception =
   | 'an intended machine has not joined'
   | 'a learner remains'
   | 'a second cluster runs'
+  | 'a member of 0.4 keeps the log of another cluster'
 
 /** A moment at which `healthy` and the experiment disagree. */
 export interface Disagreement {
@@ -181,6 +182,9 @@ function excuseUnhealthy(run: Simulation): Exception | undefined {
   const views = run.members().map(({ view }) => view)
   if (views.some(({ isLearner }) => isLearner)) return 'a learner remains'
   if (views.filter(({ role }) => role === 'leader').length > 1) return 'a second cluster runs'
+  const origins = new Set(views.flatMap(({ clusterId }) => clusterId ?? []))
+  if (run.scenario.etcdVersion === '0.4' && origins.size > 1)
+    return 'a member of 0.4 keeps the log of another cluster'
   const isOutside = run.healthProblems()?.every(({ machine }) => !members.includes(machine))
   return isOutside ? 'an intended machine has not joined' : undefined
 }
