@@ -1,6 +1,6 @@
 // Hides the secrets in the value of one of etcd's settings. etcd is given the result, so it must be
 // valid exactly if the value is, and two values that etcd compares must stay equal or different.
-// Hidden are the user part of an address, the query of a discovery URL, and whatever follows the end of a value.
+// It hides the user part of an address, the query of a discovery URL, and whatever follows the end of a value.
 
 import { parseUrl } from '../go/url.ts'
 import { shortDigest } from '../hash.ts'
@@ -27,7 +27,7 @@ const LIST_ENTRY =
 const END_OF_VALUE =
   /[\n\r]|PRIVATE KEY-----|(^|\s)--?[a-z][\w-]*[\s=]|(--[a-z][\w-]*|[A-Z][A-Z\d_]{2}|_proxy|(?<=[^\s,])[ \t]+\w+)=(?!=)|[\s=](?=[^\s:]*:[^\s@]*@)/
 
-/** The user part of a remote location. etcd downloads no file and uploads no log, but people try. */
+/** The user and password of a URL that was given by mistake for a local path, such as `--cert-file=s3://...`. */
 const USER_OF_URL =
   /(?<=\b(https?|s3a?|gs|az|oss|swift|s?ftps?|scp|ssh|git|rsync|smb|nfs|syslog|tcp|udp|vault):\/\/)((?!:\/\/).)*(?=@)/gi
 
@@ -133,7 +133,7 @@ export function showSetting(text: string, name: string): Shown {
   if (text !== '' && PASSWORD_FLAGS.includes(flag)) return REDACTED as Shown
   if (LIST_SETTING.test(flag))
     return showList(flag === 'discovery' ? hideQuery(text) : text, flag) as Shown
-  // Names and tokens are no secrets, and must equal their copies outside user-data.
+  // A member's name or a cluster token must still equal that of a machine without user-data, so a URL in it stays.
   const isIdentity = /(^name|-token)$/.test(flag)
   const value = hideRest(
     isIdentity ? text : text.replace(USER_OF_URL, (user) => hideUser(user, true)),

@@ -150,7 +150,7 @@ interface Schedule extends Pick<ShrinkLimits<Candidate>, 'signal' | 'onProgress'
   readonly timeLeftAt: (share: number) => number
 }
 
-/** Each stage goes on from the smallest candidate of the one before it. */
+/** Runs the stages of shrinking in order. Each starts from the smallest failing scenario so far. */
 async function shrinkInStages(
   original: Candidate,
   failures: readonly [KeyedFailure, ...KeyedFailure[]],
