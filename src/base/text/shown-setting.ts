@@ -27,9 +27,11 @@ const LIST_ENTRY =
 const END_OF_VALUE =
   /[\n\r]|PRIVATE KEY-----|(^|\s)--?[a-z][\w-]*[\s=]|(--[a-z][\w-]*|[A-Z][A-Z\d_]{2}|_proxy|(?<=[^\s,])[ \t]+\w+)=(?!=)|[\s=](?=[^\s:]*:[^\s@]*@)/
 
-/** The user and password of a URL that was given by mistake for a local path, such as `--cert-file=s3://...`. */
-const USER_OF_URL =
-  /(?<=\b(https?|s3a?|gs|az|oss|swift|s?ftps?|scp|ssh|git|rsync|smb|nfs|syslog|tcp|udp|vault):\/\/)((?!:\/\/).)*(?=@)/gi
+/**
+ * The user and password of a URL that was given by mistake for a local path, such as `--cert-file=s3://...`.
+ * After a slash, the text may be the name of a file, so only `http` and `https` count there.
+ */
+const USER_OF_URL = /(?<=(\bhttps?|(?<![\w./+-])[\w.+-]+):\/\/)((?!:\/\/).)*(?=@)/gi
 
 /** The digest keeps different texts different. */
 const toPlaceholder = (text: string): string => `${REDACTED}-${shortDigest(text)}`

@@ -8,6 +8,8 @@ test.each([
   ['discovery', 'https://disc.example.com/abc?key=a@Hunter2x'],
   ['ETCD_TRUSTED_CA_FILE', 'https://deploy:Hunter2x@vault.example.com/ca.pem'],
   ['peer-cert-file', 's3://AKIA:Hunter2x@bucket/a.pem'],
+  ['peer-key-file', 'consul+tls://bob:Hunter2x@store/a.pem'],
+  ['log-outputs', 'stderr,kafka://bob:Hunter2x@logs'],
   ['log-outputs', 'stderr,https://a:b@c,sftp://bob:Hunter2x@logs'],
   ['discovery-cacert', 'https://bob:a/Hunter2x@vault/ca'],
   ['initial-cluster', 'm1 http://u:Hunter2x@a:2380 m2=http://b:2380'],
@@ -20,6 +22,7 @@ test.each([
   ['discovery', 'https://discovery.etcd.io/new?size=3'],
   ['log-outputs', 'file:///var/log/etcd@1.log'],
   ['cert-file', '/etc/ssl/a:b@c.pem'],
+  ['cert-file', '/etc/ssl/x://a:b@c.pem'],
 ])('%s keeps %s', (name, value) => {
   expect(showSetting(value, name)).toBe(value)
 })
