@@ -54,7 +54,10 @@ export const currentUrl = (): string => location.href.replace(/#.*$/, '') + form
 
 /** Updates the current entry of the history. */
 export function updateAddressBar(): void {
-  if (!isReportShown.value && unopened.value === null) writeHistory('replaceState')
+  if (isReportShown.value || unopened.value !== null) return
+  // A write can cancel a move through the history that the browser has just begun.
+  const isCurrent = formatCurrentLink() === location.hash && readWorkspace() === workspace.value
+  if (!isCurrent) writeHistory('replaceState')
 }
 
 /** Keeps a run that cannot be shown in the current entry, so that a reload tries it again. */
