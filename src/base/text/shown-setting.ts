@@ -31,7 +31,7 @@ const END_OF_VALUE =
  * The user and password of a URL that was given by mistake for a local path, such as `--cert-file=s3://...`.
  * After a slash, the text may be the name of a file, so only `http` and `https` count there.
  */
-const USER_OF_URL = /(?<=(\bhttps?|(?<![\w./+-])[\w.+-]+):\/\/)((?!:\/\/).)*(?=@)/gi
+const USER_OF_URL = /(?<=(\bhttps?|(?<![\w./+-])(?!file:)[\w.+-]+):\/\/)((?!:\/\/).)*(?=@)/gi
 
 /** The digest keeps different texts different. */
 const toPlaceholder = (text: string): string => `${REDACTED}-${shortDigest(text)}`
