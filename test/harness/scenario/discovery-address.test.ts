@@ -16,3 +16,13 @@ test('the first of several endpoints is the address', () => {
 
   expect(findDiscoveryAddress(text)).toEqual({ token: 'a', endpoint: 'http://r:2379' })
 })
+
+test.each([
+  'ETCD_INITIAL_CLUSTER_TOKEN=etcd-discovery\nETCD_DISCOVERY=https://d.example/a',
+  'data-dir: /var/lib/discovery\n  discovery: https://d.example/a',
+  '--name etcd-discovery --discovery https://d.example/a',
+  '--name discovery \\\n  --discovery \\\n  https://d.example/a',
+  '--name old-discovery\n  https://d.example/b\n  -discovery\n  https://d.example/a',
+])('another value that ends in "discovery" does not hide the URL of %j', (text) => {
+  expect(findDiscoveryAddress(text)).toEqual({ url: 'https://d.example/a' })
+})
