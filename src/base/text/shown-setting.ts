@@ -36,8 +36,11 @@ const USER_OF_URL = /(?<=(\bhttps?|(?<![\w./+-])(?!file:)[\w.+-]+):\/\/)((?!:\/\
 /** The digest keeps different texts different. */
 const toPlaceholder = (text: string): string => `${REDACTED}-${shortDigest(text)}`
 
+const MASKED_WORD = new RegExp(`${REDACTED}(-[\\da-f]{4})?|%20`, 'g')
+
 /** A joining member's file has the URLs of the member list, which must not be masked again. */
-const isPlaceholder = (text: string): boolean => text.includes(`${REDACTED}-`)
+const isPlaceholder = (text: string): boolean =>
+  text.includes(`${REDACTED}-`) && !/[a-z1-9]/i.test(text.replace(MASKED_WORD, ''))
 
 /**
  * Keeps one of each character that can make a value invalid. A slash gives a path a directory, which

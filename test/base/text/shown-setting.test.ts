@@ -6,6 +6,8 @@ test.each([
   ['discovery', 'https://disc.example.com/abc?size=3&sig=Hunter2x=='],
   ['discovery', 'https://disc.example.com/abc?Hunter2x'],
   ['discovery', 'https://disc.example.com/abc?key=a@Hunter2x'],
+  ['discovery', 'https://ops:Hunter2x@disc.example.com/abc?team=a # ask ops@example.com'],
+  ['initial-cluster', 'm1=http://REDACTED-1a2b:Hunter2x@a:2380'],
   ['ETCD_TRUSTED_CA_FILE', 'https://deploy:Hunter2x@vault.example.com/ca.pem'],
   ['peer-cert-file', 's3://AKIA:Hunter2x@bucket/a.pem'],
   ['peer-key-file', 'consul+tls://bob:Hunter2x@store/a.pem'],
@@ -25,4 +27,10 @@ test.each([
   ['cert-file', '/etc/ssl/x://a:b@c.pem'],
 ])('%s keeps %s', (name, value) => {
   expect(showSetting(value, name)).toBe(value)
+})
+
+test.each(['a:b', 'é1:2%41-c', '1'])('a peer URL with the user %s is masked only once', (user) => {
+  const masked = showSetting(`m1=http://${user}@a:2380`, 'initial-cluster')
+
+  expect(showSetting(masked, 'initial-cluster')).toBe(masked)
 })
