@@ -603,3 +603,13 @@ test('a saved scenario keeps its items', () => {
   expect(saved.allowedSkips).toMatchObject([{ item: 'ProtectSystem' }])
   expect(runScenario(saved).failures).toEqual([])
 })
+
+test('an image with a scheme is accepted by its reference', () => {
+  const image = 'docker://registry.example.com/infra/etcd:v3.5.9'
+  const data = ignition(
+    `ExecStart=/usr/bin/podman run --net=host -v a:/data ${image} --data-dir=/data`,
+  )
+
+  expect(subjectsOf(strictly(data))).toEqual([image])
+  expect(run(strictly(data, [image]))).toMatchObject({ failures: [], warnings: [] })
+})
