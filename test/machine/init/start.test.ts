@@ -984,6 +984,16 @@ test.each(['StartLimitInterval=0', 'StartLimitBurst=0', 'StartLimitBurst=1000000
   },
 )
 
+test.each(['StartLimitInterval=0', 'StartLimitBurst=0', 'StartLimitBurst=1000000'])(
+  'a unit with %s and without a delay restarts at once if it has been running',
+  (limit) => {
+    const steps = ['3s', '7s'].map((at) => ({ at, kill: 'm1' }))
+    const { events } = boot({ kv: `${limit}\nRestartSec=0\n${ETCD}`, steps })
+
+    expect(events.match(/(?<="restartInUs":)\d+/g)).toEqual(['0', '0'])
+  },
+)
+
 test('the linter gives the line of a quote that leaves a unit without its command', () => {
   const text = toUserData({ kv: `${ETCD} \\\n --name="a \\\n --snapshot-count=5` })
   const line = text.split('\n').findIndex((one) => one.includes('--name')) + 1
