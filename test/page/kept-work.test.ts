@@ -251,6 +251,76 @@ test('"Run it without my changes" is offered only if the file on disk can run', 
   expect([await verdictOf(page), errors]).toEqual(['✓ Passed', []])
 })
 
+const addCrash = (page: Page) =>
+  page.evaluate("etcdsim.load({ ...etcdsim.runSpec.value, steps: [{ at: '5s', crash: 'm1' }] })")
+const countSteps = (page: Page) => page.evaluate('etcdsim.runSpec.value.steps.length')
+
+test('a saved step stays in the run if only the edit has a similar one', async () => {
+  const { page, reloadWith } = await serveOwnFile()
+  await runEdited(page, (text) => `${text}steps: [{ at: 1s, crash: m1, duration: 1s }]\n`)
+  await addCrash(page)
+  await saveAll(page)
+
+  await reloadWith(PASSING)
+
+  expect(await countSteps(page)).toBe(1)
+})
+
+test('a step that Save has written only as a comment stays in the run', async () => {
+  writeFileSync(join(folder, 'base.yaml'), PASSING)
+  const { page, reloadWith } = await serveOwnFile()
+  await reloadWith('extends: base.yaml\n')
+  await addCrash(page)
+  await showTab(page, 'Config')
+  await page.locator('label.file select').selectOption('base.yaml')
+  await page.locator('.editor textarea').fill(`${PASSING}bogus: 1\n`)
+  const { 'mine.yaml': saved = '' } = await saveAll(page)
+
+  await reloadWith(saved)
+
+  expect([saved, await countSteps(page)]).toEqual([expect.stringMatching(/^#.*crash/m), 1])
+})
+
+test("a saved file that needs an option of the address opens in place of the page's edit", async () => {
+  const { page, reloadWith } = await serveOwnFile()
+  await page.evaluate('etcdsim.load({ ...etcdsim.runSpec.value, failOnKnownBugs: true })')
+  await runEdited(page, (text) => `${text}# My edit.\n`)
+  const { 'mine.yaml': saved = '' } = await saveAll(page)
+
+  await reloadWith(saved)
+
+  expect([saved, await verdictOf(page)]).toEqual([expect.stringContaining('needs'), '✓ Passed'])
+})
+
+test('the error of an edit is not blamed on a run that Back has passed while it loaded', async () => {
+  const { page } = await serveOwnFile()
+  const first = page.url()
+  for (const line of ['# One.', '# Two.', 'bogus: 1'])
+    await runEdited(page, (text) => `${text}${line}\n`)
+
+  // The second entry is opened in the task that has begun to load the first.
+  await page.evaluate(`new Promise((resolve) => {
+    addEventListener('hashchange', () => {
+      dispatchEvent(new HashChangeEvent('hashchange', { newURL: '${first}' }))
+      resolve()
+    }, { once: true })
+    history.back()
+  })`)
+  await settled(page)
+
+  expect(await page.evaluate('etcdsim.runSpec.value.edits.scenario')).toBe(PASSING)
+})
+
+test('a served lesson shows the command that runs its file', async () => {
+  const { page, reloadWith } = await serveOwnFile()
+  await reloadWith(
+    `${PASSING}narration: [{ step: 1, text: It starts., when: { kind: machine.powered-on } }]\n`,
+  )
+  await page.evaluate("etcdsim.seek(Infinity); etcdsim.activeTab.value = 'checks'")
+
+  expect(await page.locator('pre.shell').textContent()).toContain('etcdsim run mine.yaml')
+})
+
 test('Save says to copy a download over the file of the same name', async () => {
   const { page } = await serveOwnFile()
   await page.evaluate(

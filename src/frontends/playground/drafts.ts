@@ -40,11 +40,11 @@ export function storeDraft(file: string, draft?: Draft, id = workspace.value): v
 /** Returns the most recent download of the file of a run. */
 export const findLastSave = ({ file }: RunSpec): LastSave | undefined => readStored(`saved ${file}`)
 
-/** Records that a run has been downloaded as a scenario with this text. */
-export function markSaved(spec: RunSpec, text: string): void {
-  const before = withoutEdits(spec).edits[SCENARIO_FILE]
-  if (spec.file !== undefined && before !== undefined)
-    writeStored(`saved ${spec.file}`, { before, text, steps: spec.steps } satisfies LastSave)
+/** Records that a run has been downloaded as a scenario with this text, which has these added steps. */
+export function markSaved(spec: RunSpec, text: string, steps: LastSave['steps']): void {
+  const before = [withoutEdits(spec), spec].flatMap(({ edits }) => edits[SCENARIO_FILE] ?? [])
+  if (spec.file !== undefined && before.length > 0)
+    writeStored(`saved ${spec.file}`, { before, text, steps } satisfies LastSave)
   for (const [file, draft] of Object.entries(drafts.value))
     storeDraft(file, { ...draft, isSaved: true })
 }

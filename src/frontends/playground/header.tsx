@@ -41,7 +41,7 @@ import {
 import { currentUrl } from './url-state.ts'
 
 /** Undefined in a saved page, which may be opened where the documentation is not installed. */
-const guideUrl = document.querySelector<HTMLLinkElement>('link[rel=help]')?.href
+export const guideUrl = document.querySelector<HTMLLinkElement>('link[rel=help]')?.href
 
 const isCopied = signal(false)
 

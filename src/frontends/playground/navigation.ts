@@ -20,7 +20,7 @@ import {
   withoutSavedSteps,
 } from './player/player.ts'
 import { showInitialView } from './report/failures.ts'
-import { isAsWritten, type RunSpec, withoutEdits } from './run-spec.ts'
+import { hasOptions, isAsWritten, type RunSpec, withoutEdits } from './run-spec.ts'
 import { leaveViewpoint } from './stage/machine-view.ts'
 import { chosenView } from './stage/raft/state.ts'
 import {
@@ -69,10 +69,10 @@ export function parseStart(hash: string): { link: Link; spec: RunSpec } | undefi
 /** Shows a run without the edits that the reader gives up for the files on disk, once those are valid. */
 async function reconcile(link: Link, spec: RunSpec, opened: string): Promise<void> {
   const onDisk = defaultRunSpec(spec.scenarioName)
-  const { etcdVersion } = spec
   let errors = await findErrors(onDisk)
-  // A file may be valid only for the version that `--etcd-version` has chosen.
-  if (errors?.length && etcdVersion) errors = await findErrors({ ...onDisk, etcdVersion })
+  // A file may be valid only with the link's options, such as a version, or one that it `needs`.
+  if (errors?.length && hasOptions(spec))
+    errors = await findErrors({ ...withoutEdits(spec), ...onDisk })
   if (errors === undefined) return
   if (errors.length > 0) return rejectFile(link, spec, opened, errors)
   const nameOf = (path: string) => toDisplayPath(spec, path)
@@ -118,7 +118,7 @@ function show(link: Link, spec: RunSpec, opened: string): boolean {
   } else {
     void withoutSavedSteps(spec, async (unsaved) => {
       const departures = link.departures?.slice(spec.steps.length - unsaved.steps.length) ?? []
-      await load(unsaved, at, { link: { ...link, departures }, workspace: opened })
+      if (!(await load(unsaved, at, { link: { ...link, departures }, workspace: opened }))) return
       const isInvalid = issues.value.length > 0
       if (confirmLoaded(unsaved)) void restoreSelection(link)
       else if (isInvalid && spec.file !== undefined) {

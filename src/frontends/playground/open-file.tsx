@@ -22,8 +22,8 @@ export function confirmLoaded(spec: RunSpec): boolean {
  * @param workspace - Default: that of the run.
  */
 export async function openRun(spec: RunSpec, workspace?: string): Promise<boolean> {
-  await load(spec, undefined, workspace === undefined ? openWorkspace(spec) : { workspace })
-  if (!confirmLoaded(spec)) return false
+  const origin = workspace === undefined ? openWorkspace(spec) : { workspace }
+  if (!(await load(spec, undefined, origin)) || !confirmLoaded(spec)) return false
   if (activeTab.value === 'config') activeTab.value = 'journal'
   showInitialView()
   return true

@@ -10,8 +10,9 @@ import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
 
 /** The most recent download of a scenario's file. */
 export interface LastSave {
-  /** The text that the file had then, and the one that was downloaded. */
-  readonly before: string
+  /** The texts that the file had then, on disk and in the editor. */
+  readonly before: readonly string[]
+  /** The text that was downloaded, and the added steps that it has. */
   readonly text: string
   readonly steps: readonly AddedStep[]
 }
@@ -27,19 +28,23 @@ export function listUnsavedSteps(
     return [unlessInvalid(() => readWrittenInput({ ...spec, edits }, library).steps) ?? []].flat()
   }
   const written = readSteps(undefined)
-  const earlier = save === undefined ? [] : readSteps(save.before)
+  const earlier = save?.before.map(readSteps) ?? []
   const isInFile = (step: AddedStep): boolean => {
     const { at: _, ...action } = step
-    if (countMatches(written, step) > 0) return true
+    if (written.some((one) => isSavedForm(one, step))) return true
     if (!save?.steps.some((one) => deepEqual(one, step))) return false
     // Time passes without a step in the file, and the user may have moved a step since the download.
     return (
       spec.edits[SCENARIO_FILE] === save.text ||
-      countMatches(written, action) > countMatches(earlier, action)
+      earlier.every((steps) => countMatches(written, action) > countMatches(steps, action))
     )
   }
   return spec.steps.slice(spec.steps.findLastIndex(isInFile) + 1)
 }
+
+/** Save adds `allow-failure` to most steps, and no other field. */
+const isSavedForm = (written: unknown, step: AddedStep): boolean =>
+  deepEqual({ ...Object(written), 'allow-failure': true }, { ...step, 'allow-failure': true })
 
 const countMatches = (steps: readonly unknown[], fields: object): number =>
   steps.filter((step) =>

@@ -52,7 +52,7 @@ test('a step is not added to a file that has it, also if it has been moved since
     listUnsavedSteps(
       specOfText(onDisk, added),
       LIBRARY,
-      isOfThisTab ? { before, text, steps } : undefined,
+      isOfThisTab ? { before: [before], text, steps } : undefined,
     )
   const later = { at: '7s', crash: 'm2' }
 
@@ -60,6 +60,12 @@ test('a step is not added to a file that has it, also if it has been moved since
   expect(list(text, [CRASH], false)).toEqual([])
   expect(list(text.replace('at: 5s', 'at: 4s'), [CRASH])).toEqual([])
   expect(list(`${before}seed: 2\n`)).toEqual(steps)
+})
+
+test('a step is kept if the file has one with the same fields and more', () => {
+  const text = 'cluster: 3\nsteps: [{ at: 5s, crash: m1, duration: 2s }]\nduration: 9s\n'
+
+  expect(listUnsavedSteps(specOfText(text), LIBRARY, undefined)).toEqual([CRASH])
 })
 
 const ACTIONS: readonly UntimedStep[] = [
