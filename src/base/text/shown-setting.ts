@@ -106,7 +106,9 @@ function hideQuery(address: string): string {
   const parsed = parseUrl(address)
   // Without a path, the question mark may be part of a password.
   if (parsed.kind !== 'url' || parsed.url.path === '') return address
-  return address.replace(/\?[^#\s]*/, (query) =>
+  // In an environment file, a comment is part of the value. An `@` in it must not pass for the end of a user.
+  const withoutComment = address.replace(/(?<=\s#).*@.*/s, toPlaceholder)
+  return withoutComment.replace(/\?[^#\s]*/, (query) =>
     query.replace(/([?&](?:[\w.-]+=)?)([^&]+)/g, (whole, name: string, value: string) =>
       /^(\d\d?|true|false)$/.test(value) || isPlaceholder(value)
         ? whole

@@ -34,3 +34,9 @@ test.each(['a:b', 'é1:2%41-c', '1'])('a peer URL with the user %s is masked onl
 
   expect(showSetting(masked, 'initial-cluster')).toBe(masked)
 })
+
+test.each(['', '?team=a'])('an @ in a comment after "%s" hides no host and no token', (query) => {
+  const value = `https://disc.example.com/abc${query} # ask ops@example.com`
+
+  expect(showSetting(value, 'discovery')).toContain('https://disc.example.com/abc')
+})
