@@ -896,7 +896,7 @@ Machines and user-data:
     direction: neutral
     when: A unit has a `RestartSec` below 1 ms, and no start limit or one with a burst above 100
     etcd: systemd restarts it at once
-    simulator: Waits 100 ms, from its second start in an interval
+    simulator: Waits 100 ms after two starts at the first instant of an interval, or more than 100 in it
     evidence: source
   exit-before-notification:
     direction: stricter
