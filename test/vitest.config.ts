@@ -5,8 +5,10 @@ import { randomInt } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { relative, resolve, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { register } from 'tsx/esm/api'
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
+import { toPortablePath } from '../src/harness/files/platform.ts'
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url))
 
@@ -34,6 +36,12 @@ class SlowestFirst extends BaseSequencer {
 }
 
 const TESTING_ENTRY = new URL('../src/frontends/testing/testing.ts', import.meta.url)
+
+/**
+ * The sources that Node imports by itself in the longer suites. Vitest's module runner turns each use of an
+ * import into the call of a getter, so a simulation takes half as long again. Coverage and watching need it.
+ */
+const NATIVE_SOURCES = new RegExp(`^${toPortablePath(ROOT).replace(/\W/g, '\\$&')}src/`)
 
 /** Fixed by default, so that a property that fails in CI fails on every machine. */
 const DEFAULT_PROPERTY_SEED = '20140810'
@@ -102,6 +110,9 @@ export default defineConfig(({ mode }) => {
     seed === DEFAULT_PROPERTY_SEED &&
     scale === SMALL_SCALE &&
     runs === PROTOCOL_RUNS.default
+  const isNative = suite !== 'default'
+  // The global set-up runs in this process, and imports some of the sources too.
+  if (isNative) register()
   return {
     // The example projects and test/protocol import the package by its name.
     resolve: { alias: { 'etcdsim/testing': fileURLToPath(TESTING_ENTRY) } },
@@ -118,7 +129,12 @@ export default defineConfig(({ mode }) => {
         npm_config_user_agent: 'npm',
       },
       globalSetup: ['test/support/temporary-folder.ts'],
-      setupFiles: ['test/support/setup.ts', ...(hasBudget ? ['test/support/event-budget.ts'] : [])],
+      setupFiles: [
+        ...(isNative ? ['test/support/native-sources.ts'] : []),
+        'test/support/setup.ts',
+        ...(hasBudget ? ['test/support/event-budget.ts'] : []),
+      ],
+      ...(isNative && { server: { deps: { external: [NATIVE_SOURCES] } } }),
       // Every search prints a summary.
       silent: suite === 'default' && 'passed-only',
       testTimeout: 600_000,
