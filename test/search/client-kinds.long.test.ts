@@ -62,8 +62,9 @@ const NOT_FOR_COMMANDS: readonly FaultKind[] = [
 test.concurrent.each(FAULT_KINDS.filter((kind) => !NOT_FOR_COMMANDS.includes(kind)))(
   '%s takes effect through exec',
   async (kind) => {
+    // These tests run at once, so each needs a file of its own.
     const file = writeTempFile(
-      'cluster.yaml',
+      `${kind.replaceAll(' ', '-')}.yaml`,
       JSON.stringify({ ...scenarioFor(kind), duration: '15s' }),
     )
     // A run removes at most one member, and the command may have ended by then.
