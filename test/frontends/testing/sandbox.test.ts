@@ -267,7 +267,7 @@ describe('a body that waits', () => {
       ],
       ['a race with the world', 2000, (world) => Promise.race([world.advance('9s'), sleep(2000)])],
       ['a file', 0, () => stat('.')],
-      ['a module', 0, () => import('./mixed-app.ts')],
+      ['a module', 0, async () => expect((await import('./late-module.ts')).isLoaded).toBe(true)],
       [
         'an application',
         2000,

@@ -261,7 +261,7 @@ describe('control', () => {
       const etcd = await start({ speed: 100 })
       const isolated = () => etcd.simulation.machines()[0]?.partitionedFrom
 
-      await etcd.apply({ partition: [['m1'], ['m2']], duration: '20s' })
+      await etcd.apply({ partition: [['m1'], ['m2']], duration: '5m' })
 
       expect(isolated()).toEqual(['m2'])
       await expect.poll(isolated, { timeout: 20_000 }).toEqual([])
