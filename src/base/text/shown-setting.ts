@@ -106,7 +106,7 @@ function hideQuery(address: string): string {
   const parsed = parseUrl(address)
   // Without a path, the question mark may be part of a password.
   if (parsed.kind !== 'url' || parsed.url.path === '') return address
-  // In an environment file, a comment is part of the value. An `@` in it must not pass for the end of a user.
+  // systemd keeps a trailing `# comment` in the value. An `@` in it would make the host look like a `user:password@`.
   const withoutComment = address.replace(/(?<=\s#).*@.*/s, toPlaceholder)
   return withoutComment.replace(/\?[^#\s]*/, (query) =>
     query.replace(/([?&](?:[\w.-]+=)?)([^&]+)/g, (whole, name: string, value: string) =>

@@ -40,7 +40,7 @@ export function storeDraft(file: string, draft?: Draft, id = workspace.value): v
 /** Returns the most recent download of the file of a run. */
 export const findLastSave = ({ file }: RunSpec): LastSave | undefined => readStored(`saved ${file}`)
 
-/** Records that a run has been downloaded as a scenario with this text, which has these added steps. */
+/** Records that Save has downloaded `text`. `steps` are the reader's added steps that Save wrote into it. */
 export function markSaved(spec: RunSpec, text: string, steps: LastSave['steps']): void {
   const before = [withoutEdits(spec), spec].flatMap(({ edits }) => edits[SCENARIO_FILE] ?? [])
   if (spec.file !== undefined && before.length > 0)

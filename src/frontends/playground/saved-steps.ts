@@ -10,7 +10,7 @@ import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
 
 /** The most recent download of a scenario's file. */
 export interface LastSave {
-  /** The texts that the file had then, on disk and in the editor. */
+  /** The scenario's text on disk and its text in the editor, at the time of the download. */
   readonly before: readonly string[]
   /** The text that was downloaded, and the added steps that it has. */
   readonly text: string

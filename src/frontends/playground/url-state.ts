@@ -55,7 +55,7 @@ export const currentUrl = (): string => location.href.replace(/#.*$/, '') + form
 /** Updates the current entry of the history. */
 export function updateAddressBar(): void {
   if (isReportShown.value || unopened.value !== null) return
-  // A write can cancel a move through the history that the browser has just begun.
+  // Skip a needless `replaceState`, because it may cancel a Back or Forward that has just begun.
   const isCurrent = formatCurrentLink() === location.hash && readWorkspace() === workspace.value
   if (!isCurrent) writeHistory('replaceState')
 }
